@@ -101,14 +101,12 @@ DEFINE_SHOW_ATTRIBUTE(version);
  *
  * There may be thousands of requests, so they are scanned in chunks to keep
  * state lock hold times short. Only requests that start or end during the scan
- * can be missed. Of a peer's writes, only the first ENTRIES are looked at.
+ * can be missed. Of a peer's writes, only the first MAX_SCANNED are looked at.
  */
 
-/* Number of requests shown */
-#define OLDEST		20
-/* Hash buckets scanned per lock hold */
-#define BUCKETS		64
-#define ENTRIES		1000
+#define MAX_SHOWN		20
+#define BUCKETS_PER_LOCK	64
+#define MAX_SCANNED		1000
 
 struct request_snapshot {
 	struct drbd_request r;
@@ -122,7 +120,7 @@ struct request_snapshot {
 
 struct oldest_requests {
 	unsigned int n;
-	struct request_snapshot req[OLDEST];
+	struct request_snapshot req[MAX_SHOWN];
 };
 
 static u64 age_ms(u64 begun)
@@ -138,9 +136,9 @@ static void oldest_requests_insert(struct oldest_requests *oldest,
 
 	while (i && oldest->req[i - 1].id > req->iv.id)
 		i--;
-	if (i == OLDEST)
+	if (i == MAX_SHOWN)
 		return;
-	if (oldest->n < OLDEST)
+	if (oldest->n < MAX_SHOWN)
 		oldest->n++;
 	memmove(&oldest->req[i + 1], &oldest->req[i],
 		(oldest->n - i - 1) * sizeof(oldest->req[0]));
@@ -148,7 +146,7 @@ static void oldest_requests_insert(struct oldest_requests *oldest,
 		.r = req->r, .id = req->iv.id, .begun = req->begun, .volume = req->dev->volume,
 		.op = req->op, .sector = req->sector, .sectors = req->iv.last + 1 - req->iv.first,
 	};
-	/* Anticipate drbd_req_collect_local(), but only in the copy. */
+	/* Local I/O is done; drbd_req_collect_local() has yet to note that. */
 	if (atomic_read(&req->iv.lazy) == DRBD_LAZY_COMPLETED ||
 	    req->iv.st.flags & DRBD_INTERVAL_BACKING_COMPLETED)
 		oldest->req[i].r.state &= ~DRBD_REQ_LOCAL_PENDING;
@@ -175,7 +173,7 @@ static void oldest_requests_scan(struct drbd_resource *res, unsigned int bucket,
 	unsigned int i;
 
 	spin_lock_irq(&res->st.lock);
-	for (i = 0; i < BUCKETS; i++) {
+	for (i = 0; i < BUCKETS_PER_LOCK; i++) {
 		hlist_for_each_entry(req, &res->requests[bucket + i], hash) {
 			if (request_matches_filter(req, dev, peer))
 				oldest_requests_insert(oldest, req);
@@ -218,7 +216,7 @@ static int show_requests(struct seq_file *m, struct drbd_resource *res,
 
 	if (!oldest)
 		return -ENOMEM;
-	for (i = 0; i < HASH_SIZE(res->requests); i += BUCKETS) {
+	for (i = 0; i < HASH_SIZE(res->requests); i += BUCKETS_PER_LOCK) {
 		oldest_requests_scan(res, i, dev, peer, oldest);
 		cond_resched();
 	}
@@ -247,7 +245,7 @@ struct peer_write_snapshot {
 	u32 bytes;
 };
 
-static const char *const stages[] = {
+static const char *const peer_write_waits[] = {
 	[DRBD_PEER_REQ_HELD] = "epoch",
 	[DRBD_PEER_REQ_WAIT_CONFLICT] = "conflict",
 	[DRBD_PEER_REQ_WAIT_AL] = "activity-log",
@@ -264,7 +262,7 @@ static unsigned int snapshot_peer_writes(struct drbd_connection *conn,
 
 	spin_lock_irq(&conn->res->st.lock);
 	list_for_each_entry(req, &conn->in.order, order) {
-		*more = n == OLDEST || looked++ == ENTRIES;
+		*more = n == MAX_SHOWN || looked++ == MAX_SCANNED;
 		if (*more)
 			break;
 		if (req->stage == DRBD_PEER_REQ_WAIT_PEER_ACK)
@@ -283,7 +281,7 @@ static unsigned int snapshot_peer_writes(struct drbd_connection *conn,
 static int show_peer_writes(struct seq_file *m, struct drbd_connection *conn)
 {
 	struct peer_write_snapshot *seen =
-		kzalloc_objs(*seen, OLDEST, GFP_NOIO);
+		kzalloc_objs(*seen, MAX_SHOWN, GFP_NOIO);
 	bool more = false;
 	unsigned int i, n;
 
@@ -295,7 +293,7 @@ static int show_peer_writes(struct seq_file *m, struct drbd_connection *conn)
 		seq_printf(m, "%llu\t%llu\t%d\t%llu\t%u\t %s\n", seen[i].id,
 			   age_ms(seen[i].begun), seen[i].volume,
 			   seen[i].sector, seen[i].bytes >> SECTOR_SHIFT,
-			   stages[seen[i].stage]);
+			   peer_write_waits[seen[i].stage]);
 	seq_puts(m, more ? "...\n\n" : "\n");
 	kfree(seen);
 	return 0;
@@ -519,9 +517,8 @@ static const struct drbd_debugfs_file drbd_resource_files[] = {
 	{}
 };
 
-/* Activity log slots copied per lock hold */
-#define SLOTS		256
-#define INTERVALS	100
+#define SLOTS_PER_LOCK	256
+#define MAX_INTERVALS	100
 
 static int device_oldest_requests_show(struct seq_file *m, void *unused)
 {
@@ -536,7 +533,10 @@ struct slot {
 	u32 refs;
 };
 
-/* Copy the used slots from @first on; returns their number. @all: the total. */
+/*
+ * Copy the used ones among the SLOTS_PER_LOCK slots from @first on, and return
+ * their number. Sets @all to the size of the activity log.
+ */
 static unsigned int snapshot_actlog_slots(struct drbd_device *dev,
 					  unsigned int first,
 					  struct slot *slots, unsigned int *all)
@@ -546,7 +546,7 @@ static unsigned int snapshot_actlog_slots(struct drbd_device *dev,
 
 	guard(spinlock_irq)(&dev->actlog.lock);
 	*all = dev->actlog.memory ? al->slots : 0;
-	for (i = first; i < *all && i < first + SLOTS; i++) {
+	for (i = first; i < *all && i < first + SLOTS_PER_LOCK; i++) {
 		u32 refs = drbd_al_slot_refs(al, i);
 
 		if (al->extent[i] != DRBD_AL_FREE || refs)
@@ -558,7 +558,7 @@ static unsigned int snapshot_actlog_slots(struct drbd_device *dev,
 static int act_log_extents_show(struct seq_file *m, void *unused)
 {
 	struct drbd_device *dev = m->private;
-	struct slot *slots = kmalloc_objs(*slots, SLOTS, GFP_NOIO);
+	struct slot *slots = kmalloc_objs(*slots, SLOTS_PER_LOCK, GFP_NOIO);
 	unsigned int first = 0, all, i, n;
 
 	if (!slots)
@@ -574,7 +574,7 @@ static int act_log_extents_show(struct seq_file *m, void *unused)
 				seq_printf(m, "%u\t%u\t%u\n", slots[i].nr,
 					   slots[i].extent, slots[i].refs);
 		}
-		first += SLOTS;
+		first += SLOTS_PER_LOCK;
 	} while (first < all);
 	kfree(slots);
 	return 0;
@@ -666,7 +666,7 @@ static int openers_show(struct seq_file *m, void *unused)
 	return 0;
 }
 
-static const char *const kinds[] = {
+static const char *const kind_names[] = {
 	[DRBD_INTERVAL_LOCAL_WRITE] = "write",
 	[DRBD_INTERVAL_PEER_WRITE] = "peer-write",
 	[DRBD_INTERVAL_RESYNC_WRITE] = "resync-write",
@@ -675,18 +675,18 @@ static const char *const kinds[] = {
 	[DRBD_INTERVAL_PEERS_IN_SYNC] = "peers-in-sync",
 };
 
-/* Shows only the first INTERVALS entries. */
 static int interval_tree_show(struct seq_file *m, void *unused)
 {
 	struct drbd_device *dev = m->private;
-	struct drbd_interval *seen = kmalloc_objs(*seen, INTERVALS, GFP_NOIO);
+	struct drbd_interval *seen =
+		kmalloc_objs(*seen, MAX_INTERVALS, GFP_NOIO);
 	struct rb_node *node;
 	unsigned int i, n = 0;
 
 	if (!seen)
 		return -ENOMEM;
 	spin_lock_irq(&dev->res->st.lock);
-	for (node = rb_first_cached(&dev->intervals); node && n < INTERVALS;
+	for (node = rb_first_cached(&dev->intervals); node && n < MAX_INTERVALS;
 	     node = rb_next(node))
 		seen[n++] = *rb_entry(node, struct drbd_interval, rb);
 	spin_unlock_irq(&dev->res->st.lock);
@@ -695,7 +695,7 @@ static int interval_tree_show(struct seq_file *m, void *unused)
 		const struct drbd_interval *iv = &seen[i];
 
 		seq_printf(m, "%llu\t%llu\t%s\t%d\t%s\n", iv->first,
-			   iv->last + 1 - iv->first, kinds[iv->st.kind],
+			   iv->last + 1 - iv->first, kind_names[iv->st.kind],
 			   iv->st.node, iv->waiting ? "waiting" : "active");
 	}
 	if (node)
@@ -737,7 +737,7 @@ static const struct drbd_debugfs_file drbd_device_files[] = {
 };
 
 /* Maximum number of resync requests shown per side */
-#define REQUESTS	100
+#define MAX_RESYNC	100
 
 static int connection_oldest_requests_show(struct seq_file *m, void *unused)
 {
@@ -831,7 +831,7 @@ struct resync_request_snapshot {
 	bool parked;
 };
 
-static const char *const states[] = {
+static const char *const resync_waits[] = {
 	[DRBD_RS_NEW] = "new",
 	[DRBD_RS_READING] = "disk",
 	[DRBD_RS_WAITING] = "conflict",
@@ -862,16 +862,16 @@ static int resync_requests_show(struct seq_file *m, void *unused)
 {
 	struct drbd_peer_device *pd = m->private;
 	struct resync_request_snapshot *seen =
-		kmalloc_objs(*seen, 2 * REQUESTS, GFP_NOIO);
+		kmalloc_objs(*seen, 2 * MAX_RESYNC, GFP_NOIO);
 	unsigned int i, n;
 
 	if (!seen)
 		return -ENOMEM;
 	spin_lock_irq(&pd->dev->res->st.lock);
 	n = snapshot_resync_requests(&pd->resync.targets, true, seen, 0,
-				     REQUESTS);
+				     MAX_RESYNC);
 	n = snapshot_resync_requests(&pd->resync.sources, false, seen, n,
-				     n + REQUESTS);
+				     n + MAX_RESYNC);
 	spin_unlock_irq(&pd->dev->res->st.lock);
 	seq_puts(m, "side\tsector\tsectors\twaits for\n");
 	for (i = 0; i < n; i++)
@@ -879,7 +879,7 @@ static int resync_requests_show(struct seq_file *m, void *unused)
 			   seen[i].target ? "target" : "source", seen[i].sector,
 			   seen[i].bytes >> SECTOR_SHIFT,
 			   seen[i].parked ? "writes of another node" :
-					    states[seen[i].state]);
+					    resync_waits[seen[i].state]);
 	kfree(seen);
 	return 0;
 }

@@ -96,7 +96,9 @@ static int __init drbd_init(void)
 		goto err_family_drbd2;
 	pr_info("drbd: initialized. Version: " DRBD_VERSION
 		" (api:%u/proto:%u-%u)\n",
-		drbd_api_version, DRBD_PROTO_9_MIN, DRBD_PROTO_9_MAX);
+		drbd_api_version,
+		drbd_api_version == 1 ? DRBD_PROTO_84_MIN : DRBD_PROTO_9_MIN,
+		DRBD_PROTO_9_MAX);
 	pr_info("drbd: registered as block device major %d\n", DRBD_MAJOR);
 	return 0;
 
@@ -148,7 +150,7 @@ module_exit(drbd_exit);
 
 MODULE_DESCRIPTION("Distributed Replicated Block Device");
 MODULE_LICENSE("GPL");
-/* The tools go by this until the module is loaded; it fits the default API. */
+/* Without /proc/drbd the tools read this, so it matches the default API. */
 MODULE_VERSION(DRBD_VERSION_84);
 MODULE_ALIAS_BLOCKDEV_MAJOR(DRBD_MAJOR);
 MODULE_IMPORT_NS("DRBD_TRANSPORT");

@@ -132,6 +132,27 @@ static void bitmap_obsolete_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_bm_has_writes(bm, 1));
 }
 
+static void bitmap_writers_test(struct kunit *test)
+{
+	struct drbd_bitmap *bm = &new_box(test, 100, 3)->bm;
+
+	drbd_bm_set(bm, 0, range_of(10, 20));
+	drbd_bm_set(bm, 1, range_of(10, 20));
+	drbd_bm_note_writer(bm, BIT(0) | BIT(1), 31);
+	drbd_bm_note_writer(bm, BIT(1), 4);
+	KUNIT_EXPECT_EQ(test, drbd_bm_written_by_others(bm, 31), BIT(1));
+	KUNIT_EXPECT_EQ(test, drbd_bm_written_by_others(bm, 4), BIT(0) | BIT(1));
+	/* They go along with the bits. */
+	drbd_bm_copy(bm, 1, 2, range_of(0, 100), true);
+	KUNIT_EXPECT_EQ(test, drbd_bm_written_by_others(bm, 31), BIT(1) | BIT(2));
+	drbd_bm_clear(bm, 2, range_of(0, 100));
+	/* The writers are known until the last bit is gone. */
+	drbd_bm_clear(bm, 1, range_of(10, 19));
+	KUNIT_EXPECT_EQ(test, drbd_bm_written_by_others(bm, 31), BIT(1));
+	drbd_bm_clear(bm, 1, range_of(19, 20));
+	KUNIT_EXPECT_EQ(test, drbd_bm_written_by_others(bm, 31), 0);
+}
+
 static void bitmap_basics_test(struct kunit *test)
 {
 	struct box *box = new_box(test, 100, 2);
@@ -615,6 +636,7 @@ static struct kunit_case bitmap_cases[] = {
 	KUNIT_CASE(bitmap_bytes_one_slot_test),
 	KUNIT_CASE(bitmap_basics_test),
 	KUNIT_CASE(bitmap_obsolete_test),
+	KUNIT_CASE(bitmap_writers_test),
 	KUNIT_CASE(bitmap_end_test),
 	KUNIT_CASE(bitmap_no_slot_test),
 	KUNIT_CASE(bitmap_garbage_test),

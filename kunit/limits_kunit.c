@@ -101,18 +101,18 @@ static void limits_good_test(struct kunit *test)
 
 #define UNSET DRBD_GRANULARITY_UNSET
 
-/* max bio, logical, physical, io_min, max discard, granularity, rotational */
-static const struct drbd_limits_disk ssd = {
-	4 << 20, 512, 4096, 4096, 4194304, 4096, 0
+/* max bio, logical, physical, io_min, max discard, granularity */
+static const struct drbd_limits ssd = {
+	4 << 20, 512, 4096, 4096, 4194304, 4096
 };
 
-static const struct drbd_limits_disk hdd = { 512 << 10, 512, 512, 512, 0, 0, 1 };
-static const struct drbd_limits_disk thin = { 1 << 20, 512, 512, 65536, 2048, 65536, 0 };
-static const struct drbd_limits_disk native_4k = {
-	1 << 20, 4096, 4096, 4096, 1 << 14, 4096, 0
+static const struct drbd_limits hdd = { 512 << 10, 512, 512, 512, .rotational = true };
+static const struct drbd_limits thin = { 1 << 20, 512, 512, 65536, 2048, 65536 };
+static const struct drbd_limits native_4k = {
+	1 << 20, 4096, 4096, 4096, 1 << 14, 4096
 };
 
-static const struct drbd_limits_disk coarse = { 1 << 20, 512, 512, 512, 64, 65536, 0 };
+static const struct drbd_limits coarse = { 1 << 20, 512, 512, 512, 64, 65536 };
 
 /* A connected and a disconnected peer, with all features */
 #define PEER(block) { 1, 1, 1, 1, 1, 0, 1 << 20, block }
@@ -123,7 +123,7 @@ static const struct drbd_limits_disk coarse = { 1 << 20, 512, 512, 512, 64, 6553
 struct limits_row {
 	const char *name;
 	struct drbd_limits_options options;
-	const struct drbd_limits_disk *disk;
+	const struct drbd_limits *disk;
 	struct drbd_limits_peer peers[2];
 	struct drbd_limits limits;
 };
@@ -219,7 +219,7 @@ static struct drbd_limits_peer random_peer(struct rnd_state *rnd)
 /* No disk or peer limit is exceeded, and adding a peer never widens one. */
 static void limits_property_test(struct kunit *test)
 {
-	static const struct drbd_limits_disk *const disks[] = {
+	static const struct drbd_limits *const disks[] = {
 		NULL, &ssd, &hdd, &thin, &native_4k, &coarse,
 	};
 	struct rnd_state rnd;
@@ -227,7 +227,7 @@ static void limits_property_test(struct kunit *test)
 
 	prandom_seed_state(&rnd, 9);
 	for (run = 0; run < 3000; run++) {
-		const struct drbd_limits_disk *disk =
+		const struct drbd_limits *disk =
 			disks[prandom_u32_state(&rnd) % ARRAY_SIZE(disks)];
 		struct drbd_limits_options options = {
 			4096 << prandom_u32_state(&rnd) % 9, 512 << prandom_u32_state(&rnd) % 4,

@@ -46,6 +46,8 @@ struct md_state {
 	bool lost_quorum;
 	bool have_quorum;
 	bool v08;
+	bool unlogged_writes;
+	bool other_writes;	/* to another volume */
 };
 
 static u32 device_flags(u32 flags, const struct md_state *state)
@@ -66,10 +68,12 @@ static u32 device_flags(u32 flags, const struct md_state *state)
 		},
 		.md_flags = flags,
 		.md_v08 = state->v08,
+		.unlogged_writes = state->unlogged_writes,
 	};
 	struct drbd_state_vector s = {
 		.nconn = 1, .ndev = 1, .conn = &conn, .dev = &dev, .pd = &pd,
 		.new.role = state->role, .peer_requests = state->peer_request,
+		.own_writes = state->unlogged_writes || state->other_writes,
 	};
 
 	return drbd_md_device_flags(&s, 0);
@@ -152,6 +156,17 @@ static void flags_crashed_primary_test(struct kunit *test)
 
 		expect_flag(test, &state, DRBD_MDF_CRASHED_PRIMARY, rows[i].expect);
 	}
+}
+
+static void flags_detach_without_log_test(struct kunit *test)
+{
+	struct md_state state = { DRBD_D_DETACHING, PRI, .graceful_detach = true };
+	u32 crashed = DRBD_MDF_CRASHED_PRIMARY;
+
+	state.other_writes = true;
+	KUNIT_EXPECT_FALSE(test, device_flags(DRBD_MDF_AL_DISABLED, &state) & crashed);
+	state.unlogged_writes = true;
+	KUNIT_EXPECT_TRUE(test, device_flags(DRBD_MDF_AL_DISABLED, &state) & crashed);
 }
 
 static void flags_quorum_test(struct kunit *test)
@@ -300,13 +315,27 @@ static void flags_to_store_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_md_flags_to_store(0x411, 0x401, false), 0x401);
 }
 
-/* Bits are only lost if a Primary crashes with the activity log disabled. */
+/* Bits are only lost by a crash with the activity log disabled. */
 static void flags_bits_lost_test(struct kunit *test)
 {
-	KUNIT_EXPECT_TRUE(test, drbd_md_bits_lost(0x142));
-	KUNIT_EXPECT_FALSE(test, drbd_md_bits_lost(0x140));
-	KUNIT_EXPECT_FALSE(test, drbd_md_bits_lost(0x102));
-	KUNIT_EXPECT_FALSE(test, drbd_md_bits_lost(0x042));
+	struct drbd_sb *sb = kunit_kzalloc(test, sizeof(*sb), GFP_KERNEL);
+	int i;
+
+	KUNIT_ASSERT_NOT_NULL(test, sb);
+	for (i = 0; i < DRBD_NODES; i++)
+		sb->peers[i].bitmap_index = -1;
+	sb->peers[1].bitmap_index = 0;
+	sb->peers[2].bitmap_index = 1;
+	sb->peers[2].bitmap_uuid = 0x1000;
+	sb->flags = 0x142;
+	KUNIT_EXPECT_EQ(test, drbd_md_lost_slots(sb), U32_MAX);
+	sb->flags = 0x140;
+	KUNIT_EXPECT_EQ(test, drbd_md_lost_slots(sb), 0);
+	sb->flags = 0x042;
+	KUNIT_EXPECT_EQ(test, drbd_md_lost_slots(sb), 0);
+	/* A Secondary keeps the slot of a node of its own generation. */
+	sb->flags = 0x102;
+	KUNIT_EXPECT_EQ(test, drbd_md_lost_slots(sb), U32_MAX - 1);
 }
 
 /* Only on an Inconsistent disk, and only for peers that were connected. */
@@ -352,6 +381,7 @@ static struct kunit_case flags_cases[] = {
 	KUNIT_CASE(flags_degraded_test),
 	KUNIT_CASE_PARAM(flags_primary_ind_test, primary_gen_params),
 	KUNIT_CASE(flags_crashed_primary_test),
+	KUNIT_CASE(flags_detach_without_log_test),
 	KUNIT_CASE(flags_quorum_test),
 	KUNIT_CASE_PARAM(flags_data_test, data_gen_params),
 	KUNIT_CASE(flags_disk_round_trip_test),

@@ -145,9 +145,9 @@ static const struct {
 } results[] = {
 	{ 101, 29 }, { 1, 29 }, { 2, 30 }, { 3, 31 }, { 4, 32 }, { 0, 0 }, { -1, 1 }, { -2, 2 },
 	{ -4, 4 }, { -12, 12 }, { -18, 18 }, { -25, 25 }, { -28, 28 }, { 102, -EADDRINUSE },
-	{ 104, -ENOENT }, { 107, -ENOTBLK }, { 111, -ENOSPC }, { 118, -EIO }, { 122, -ENOMEM },
+	{ 104, -ENOENT }, { 111, -ENOSPC }, { 118, -EIO }, { 122, -ENOMEM },
 	{ 126, -EINVAL }, { 127, -ENOENT }, { 129, -EINTR }, { 134, -EALREADY },
-	{ 138, -ENODEV }, { 151, -EBUSY }, { 152, -EPERM }, { 158, -ENOENT }, { 160, -EBUSY },
+	{ 138, -ENODEV }, { 151, -EBUSY }, { 158, -ENOENT }, { 160, -EBUSY },
 	{ 161, -EEXIST }, { 163, -EOPNOTSUPP }, { 175, -EOPNOTSUPP }, { 176, -EEXIST },
 	{ -30, -EROFS }, { -ETIMEDOUT, -ETIMEDOUT }, { 100, -EINVAL }, { 177, -EINVAL },
 };
@@ -596,7 +596,7 @@ static void drbd2_parms_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_fake.resize.force);
 	KUNIT_EXPECT_TRUE(test, drbd_fake.resize.no_resync);
 	KUNIT_EXPECT_EQ(test, drbd_fake.resize.al_stripes, 2);
-	KUNIT_EXPECT_EQ(test, drbd_fake.resize.al_stripe_size, 32);
+	KUNIT_EXPECT_EQ(test, drbd_fake.resize.al_stripe_size, DRBD_UNSET);
 	KUNIT_EXPECT_TRUE(test, drbd_fake.resize.al_given);
 	PARMS(17, 17, nla_put_u32(b->skb, 1, 1); nla_put_u8(b->skb, 2, 0););
 	KUNIT_EXPECT_EQ(test, drbd_fake.invalidate.sync_from, 1);

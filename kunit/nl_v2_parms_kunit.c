@@ -145,8 +145,8 @@ static void v2_parms_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_fake.resize.size, 0);
 	KUNIT_EXPECT_FALSE(test, drbd_fake.resize.force);
 	KUNIT_EXPECT_FALSE(test, drbd_fake.resize.no_resync);
-	KUNIT_EXPECT_EQ(test, drbd_fake.resize.al_stripes, 1);
-	KUNIT_EXPECT_EQ(test, drbd_fake.resize.al_stripe_size, 32);
+	KUNIT_EXPECT_EQ(test, drbd_fake.resize.al_stripes, DRBD_UNSET);
+	KUNIT_EXPECT_EQ(test, drbd_fake.resize.al_stripe_size, DRBD_UNSET);
 	KUNIT_EXPECT_FALSE(test, drbd_fake.resize.al_given);
 	PARMS(13, 7,
 	      nla_put_u64_64bit(b->skb, 1, 1ULL << 41, 0);
@@ -155,7 +155,7 @@ static void v2_parms_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_fake.resize.size, 1ULL << 41);
 	KUNIT_EXPECT_TRUE(test, drbd_fake.resize.force);
 	KUNIT_EXPECT_FALSE(test, drbd_fake.resize.no_resync);
-	KUNIT_EXPECT_EQ(test, drbd_fake.resize.al_stripes, 1);
+	KUNIT_EXPECT_EQ(test, drbd_fake.resize.al_stripes, DRBD_UNSET);
 	KUNIT_EXPECT_EQ(test, drbd_fake.resize.al_stripe_size, 64);
 	KUNIT_EXPECT_TRUE(test, drbd_fake.resize.al_given);
 	PARMS(13, 7, nla_put_u8(b->skb, 3, 1); nla_put_u32(b->skb, 4, 8););

@@ -242,9 +242,8 @@ static void promote_peer_disk_test(struct kunit *test)
 		bool unknown = disk == DRBD_D_UNKNOWN;
 		int outdated = unknown ? DRBD_D_OUTDATED : disk;
 
-		KUNIT_EXPECT_EQ(test, drbd_promote_peer_disk(PEERS, disk, false), outdated);
-		KUNIT_EXPECT_EQ(test, drbd_promote_peer_disk(0, disk, true), outdated);
-		KUNIT_EXPECT_EQ(test, drbd_promote_peer_disk(LOCAL, disk, false), disk);
+		KUNIT_EXPECT_EQ(test, drbd_promote_peer_disk(PEERS, disk), outdated);
+		KUNIT_EXPECT_EQ(test, drbd_promote_peer_disk(LOCAL, disk), disk);
 	}
 }
 

@@ -238,7 +238,7 @@ static const struct decide_row decide_rows[] = {
 	{ 'U', "P K", 2, 2, 1, 1, 3, 2, 2, 2, 1, 0, '-' },
 	{ 'P', "P P", MAJ, 1, 1, 1, 3, 2, 1, 3, 0, 0, '-' },
 	{ 'U', "K D", MAJ, MAJ, 1, 1, 2, 2, 2, 1, 1, 0, '-' },
-	{ 'U', "K D", ALL, OFF, 1, 1, 2, 2, 0, 1, 1, 0, '-' }, /* no tiebreaker for all */
+	{ 'U', "K D", ALL, OFF, 1, 1, 2, 2, 0, 1, 1, 1, '*' }, /* of two, a majority is all */
 	{ 'U', "U U K D", 4, OFF, 1, 1, 4, 4, 0, 3, 3, 0, '-' }, /* more than half */
 	{ 'U', "K", OFF, OFF, 1, 1, 2, 0, 0, 1, 1, 1, '-' },
 	{ 'U', "K K", OFF, OFF, 1, 1, 3, 0, 0, 1, 1, 1, '-' },

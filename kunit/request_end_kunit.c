@@ -445,7 +445,9 @@ static void request_early_peer_ack_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_request_early_peer_ack(&req, OWN, &nodes, &sent));
 	local(&req, EV(LOCAL_OK));
 	KUNIT_EXPECT_FALSE(test, drbd_request_early_peer_ack(&req, OWN, &nodes, &sent));
+	KUNIT_EXPECT_TRUE(test, drbd_request_in_progress(&req));
 	ev(&req, N1, EV(BARRIER_ACK));
+	KUNIT_EXPECT_FALSE(test, drbd_request_in_progress(&req));
 	KUNIT_EXPECT_TRUE(test, drbd_request_early_peer_ack(&req, OWN, &nodes, &sent));
 	KUNIT_EXPECT_EQ(test, nodes, BIT_ULL(OWN) | BIT_ULL(N1));
 	KUNIT_EXPECT_EQ(test, sent, BIT_ULL(N1));
@@ -567,6 +569,12 @@ static void request_life_cycle_test(struct kunit *test)
 	ev(&req, N1, EV(CONN_LOST));
 	KUNIT_EXPECT_EQ(test, drbd_request_sent_nodes(&req), 4);
 	KUNIT_EXPECT_EQ(test, drbd_request_ok_nodes(&req, OWN), 7);
+
+	/* The ack of a disk that is gone does not count for the next one. */
+	req.forgotten = drbd_node_mask(N2);
+	KUNIT_EXPECT_EQ(test, drbd_request_ok_nodes(&req, OWN), 3);
+	drbd_request_bitmap_plan(&req, UTD, slot_node, 2, &plan);
+	KUNIT_EXPECT_EQ(test, hweight64(plan.set), 1);
 }
 
 /*

@@ -577,7 +577,7 @@ static void request_payload_test(struct kunit *test)
 
 	drbd_request_init(&req, DRBD_REQ_WRITE, 4096);
 	KUNIT_EXPECT_EQ(test, drbd_request_payload(&req), 8);
-	drbd_request_init(&req, DRBD_REQ_WRITE | DRBD_REQ_BATCH, 1 << 20);
+	drbd_request_init(&req, DRBD_REQ_WRITE | DRBD_REQ_DISCARD, 1 << 20);
 	KUNIT_EXPECT_EQ(test, drbd_request_payload(&req), 1);
 	drbd_request_init(&req, DRBD_REQ_WRITE, 0);
 	KUNIT_EXPECT_EQ(test, drbd_request_payload(&req), 0);

@@ -305,7 +305,7 @@ static void begin(struct world *w)
 	e->write = rnd(w, 4);
 	older = e->write ? older_write(w, e) : NULL;
 	drbd_request_init(&e->req, (e->write ? DRBD_REQ_WRITE : 0) |
-			  (rnd(w, 4) ? 0 : DRBD_REQ_BATCH), 4096 * (1 + rnd(w, 4)));
+			  (rnd(w, 4) ? 0 : DRBD_REQ_DISCARD), 4096 * (1 + rnd(w, 4)));
 	drbd_request_mark_logged(&e->req, older && !older->settled, older && !older->unlogged);
 	if (e->write) {
 		for (p = 0; p < PEERS; p++)

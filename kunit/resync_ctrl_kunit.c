@@ -300,14 +300,14 @@ static void ctrl_converge_test(struct kunit *test)
 
 static void ctrl_next_tick_test(struct kunit *test)
 {
-	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(25, 0, 0, false), 25);
-	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(25, 0, 100, false), 25);
-	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(25, 40, 100, false), 10);
-	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(25, 40, 100, true), 25);
-	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(25, 100, 100, false), 25);
+	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(0, 0, false), 100);
+	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(0, 100, false), 100);
+	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(40, 100, false), 40);
+	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(40, 100, true), 100);
+	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(100, 100, false), 100);
 	/* a request may be rounded up beyond the budget */
-	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(25, 130, 100, false), 25);
-	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(100, U32_MAX - 1, U32_MAX, false), 99);
+	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(130, 100, false), 100);
+	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(U32_MAX - 1, U32_MAX, false), 99);
 }
 
 /* Ticks that max-buffers cuts short add up to the configured rate. */

@@ -209,6 +209,21 @@ static void order_parallel_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, table->peers[1][0].pause, DRBD_PAUSE_USER);
 }
 
+/* A source that waits for its own resync neither keeps nor gets a turn. */
+static void order_parallel_inconsistent_test(struct kunit *test)
+{
+	struct order_table *table = make_table(test);
+
+	table->devices[0].inconsistent = true;
+	table->devices[1].inconsistent = true;
+	table->peers[0][0] = (struct drbd_order_peer) { DRBD_R_PAUSED_SYNC_S, 0 };
+	table->peers[1][0] = (struct drbd_order_peer) { DRBD_R_PAUSED_SYNC_S, DRBD_PAUSE_PARALLEL };
+	table->peers[2][0] = (struct drbd_order_peer) { DRBD_R_PAUSED_SYNC_T, DRBD_PAUSE_PARALLEL };
+	KUNIT_EXPECT_TRUE(test, drbd_resync_admit(table->devices, 8, 4, 1));
+	KUNIT_EXPECT_EQ(test, drbd_resync_parallel(table->devices, 8, 1), 1);
+	KUNIT_EXPECT_EQ(test, table->peers[2][0].pause, 0);
+}
+
 /* A resource that is already resyncing is preferred to the first waiter. */
 static void order_parallel_same_resource_test(struct kunit *test)
 {
@@ -290,6 +305,7 @@ static struct kunit_case order_cases[] = {
 	KUNIT_CASE(order_fixed_point_test),
 	KUNIT_CASE(order_no_cycle_test),
 	KUNIT_CASE(order_parallel_test),
+	KUNIT_CASE(order_parallel_inconsistent_test),
 	KUNIT_CASE(order_parallel_same_resource_test),
 	KUNIT_CASE(order_parallel_random_test),
 	{}

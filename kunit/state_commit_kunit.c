@@ -327,12 +327,35 @@ static void members_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, e[0].volume, 0);
 }
 
+static bool affects_disks(struct rows_world *w, struct kunit *test, const char *change)
+{
+	rows_read(test, w, DRBD_NEW, change);
+	drbd_state_publish(&w->s);
+	return w->dev[0].disks_changed;
+}
+
+static void disks_changed_test(struct kunit *test)
+{
+	struct rows_world *w = rows_world(test, 1, 1, "disk=UpToDate OFF0");
+
+	KUNIT_EXPECT_FALSE(test, affects_disks(w, test, "c0.cs=Connecting"));
+	KUNIT_EXPECT_FALSE(test, affects_disks(w, test,
+					       "c0.peer=Sec p0.repl=Established p0.pdsk=Diskless"));
+	KUNIT_EXPECT_TRUE(test, affects_disks(w, test, "p0.pdsk=UpToDate"));
+	KUNIT_EXPECT_TRUE(test, affects_disks(w, test, "c0.peer=Pri"));
+	KUNIT_EXPECT_FALSE(test, affects_disks(w, test, "c0.peer=Sec"));
+	KUNIT_EXPECT_TRUE(test, affects_disks(w, test, "role=Pri"));
+	KUNIT_EXPECT_FALSE(test, affects_disks(w, test, "role=Sec"));
+	KUNIT_EXPECT_TRUE(test, affects_disks(w, test, "disk=Outdated"));
+}
+
 static struct kunit_case commit_cases[] = {
 	KUNIT_CASE_PARAM(uuid_test, uuid_gen_params),
 	KUNIT_CASE_PARAM(md_test, md_gen_params),
 	KUNIT_CASE_PARAM(bits_test, bits_gen_params),
 	KUNIT_CASE(restore_test),
 	KUNIT_CASE(members_test),
+	KUNIT_CASE(disks_changed_test),
 	{}
 };
 

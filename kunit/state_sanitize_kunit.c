@@ -70,12 +70,15 @@ static const struct rule_row rule_rows[] = {
 	{ "negotiation: no node to ask", 2,
 	  "disk=Negotiating p0.pdsk=Diskless p1.pdsk=Diskless md_flags=1", "",
 	  DRBD_CHG_FORCE_RECALC, "disk=Outdated" },
-	{ "peer disk lost: keeps Inconsistent", 1, "p0.pdsk=Inconsistent",
+	{ "peer disk lost: keeps Inconsistent", 1, "p0.pdsk=Inconsistent p0.oos_bits=1",
 	  "c0.cs=TearDown p0.repl=Off", 0, "c0.peer=Unk" },
 	{ "peer disk lost: forgets Failed", 1, "p0.pdsk=Failed", "c0.cs=TearDown p0.repl=Off", 0,
 	  "c0.peer=Unk p0.pdsk=DUnknown" },
 	{ "peer disk lost: a target may have finished", 1,
 	  "p0.repl=SyncSource p0.pdsk=Inconsistent", "c0.cs=TearDown p0.repl=Off", 0,
+	  "c0.peer=Unk p0.pdsk=DUnknown" },
+	{ "peer disk lost: it may have skipped the initial sync", 1,
+	  "p0.pdsk=Inconsistent", "c0.cs=TearDown p0.repl=Off", 0,
 	  "c0.peer=Unk p0.pdsk=DUnknown" },
 	{ "peer disk lost: a target that lacks data", 1,
 	  "p0.repl=SyncSource p0.pdsk=Inconsistent p0.oos_bits=1", "c0.cs=TearDown p0.repl=Off", 0,
@@ -140,7 +143,7 @@ static const struct rule_row rule_rows[] = {
 	  "p0.repl=WFBitMapT p0.pdsk=Outdated p0.+lags", "p0.repl=SyncTarget", 0,
 	  "p0.repl=PausedSyncT" },
 	{ "source choice: lagging peer, local disk has the exposed UUID", 2,
-	  "role=Pri disk=Inconsistent\n"
+	  "role=Pri disk=Inconsistent p1.pdsk=Outdated\n"
 	  "p0.repl=WFBitMapT p0.pdsk=Outdated p0.+lags", "p0.repl=SyncTarget", 0,
 	  "p0.resync_active=1 p1.rs_susp_other_c=1" },
 	{ "resync: pause", 1, "p0.repl=SyncSource p0.pdsk=Inconsistent", "p0.rs_susp_peer=1", 0,
@@ -170,6 +173,14 @@ static const struct rule_row rule_rows[] = {
 	{ "Consistent source beside a Primary", 2, "p0.repl=SyncTarget p0.resync_active=1\n"
 	  "disk=Inconsistent p0.pdsk=Consistent c1.peer=Pri", "p0.repl=Established disk=Consistent",
 	  0, "disk=Outdated" },
+	{ "fenced: the Primary is away", 2, "OFF0 c0.was_primary=1 c0.fencing=2 outdated=1\n"
+	  "disk=Outdated p1.+got_stable", "", 0, "p1.got_stable=0" },
+	{ "fenced: during a resync", 2, "OFF0 c0.was_primary=1 c0.fencing=2 outdated=1\n"
+	  "disk=Inconsistent p1.repl=SyncTarget", "p1.repl=Established disk=UpToDate", 0,
+	  "disk=Outdated" },
+	{ "fenced: there is a new Primary", 2, "OFF0 c0.was_primary=1 c0.fencing=2 outdated=1\n"
+	  "disk=Inconsistent p1.repl=SyncTarget c1.peer=Pri", "p1.repl=Established disk=UpToDate",
+	  0, "" },
 	{ "follow peer: after its attach", 1, "disk=Outdated p0.pdsk=Negotiating",
 	  "p0.pdsk=UpToDate", 0, "disk=UpToDate" },
 	{ "follow peer: not after an attach of other data", 1, "disk=Outdated p0.pdsk=Negotiating\n"
@@ -336,6 +347,11 @@ static const struct rule_row rule_rows[] = {
 	{ "new UUID: once", 1, "susp_uuid=1 role=Pri +want_new_uuid", "susp_uuid=0", 0, "" },
 	{ "new UUID: user resumes", 1, "susp_user=1 role=Pri +want_new_uuid", "susp_user=0", 0,
 	  "susp_uuid=1" },
+	{ "new UUID: own bits", 1, "susp_user=1 role=Pri +want_new_uuid idle=1 p0.oos_bits=1",
+	  "susp_user=0", 0, "susp_uuid=1" },
+	{ "new UUID: bits from before the promotion", 1,
+	  "susp_user=1 role=Pri +want_new_uuid idle=1 p0.oos_bits=1 unwritten=1", "susp_user=0", 0,
+	  "" },
 	{ "forced demote: only a reader", 1, "role=Pri open_cnt=1", "role=Sec",
 	  DRBD_CHG_IGN_OPENERS, "" },
 	{ "forced demote: no role change", 1, "writable=1", "susp_user=1", DRBD_CHG_IGN_OPENERS,
@@ -399,6 +415,9 @@ static const struct select_row select_rows[] = {
 	{ "Outdated source",
 	  "p0.repl=PausedSyncT p0.oos_bits=5 p0.pdsk=Outdated p1.repl=PausedSyncT\n"
 	  "p1.oos_bits=9", 0 },
+	{ "Outdated source of a Primary",
+	  "role=Pri p0.repl=PausedSyncT p0.oos_bits=5 p0.pdsk=Outdated p1.repl=PausedSyncT\n"
+	  "p1.oos_bits=9", 1 },
 	{ "peer pauses", "p0.repl=PausedSyncT p0.oos_bits=5 p0.rs_susp_peer=1 p1.repl=PausedSyncT\n"
 	  "p1.oos_bits=9", 1 },
 	{ "dependency", "p0.repl=PausedSyncT p0.oos_bits=5 p0.rs_susp_dependency=1\n"

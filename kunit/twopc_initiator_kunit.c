@@ -401,11 +401,23 @@ static void twopc_incapable_test(struct kunit *test)
 	start(b, &empty);
 	yes(b, 0, 4, ~5ULL);
 	KUNIT_EXPECT_TRUE(test, b->acts.apply.outdate);
+	KUNIT_EXPECT_TRUE(test, b->acts.apply.far_primary);
 	KUNIT_EXPECT_FALSE(test, b->acts.apply.confirm);
 	drbd_twopc_applied(&b->tp, &b->env, DRBD_SS_SUCCESS, &b->acts);
 	commit = sent(b, DRBD_TWOPC_COMMIT, 1);
 	KUNIT_ASSERT_NOT_NULL(test, commit);
 	KUNIT_EXPECT_EQ(test, commit->flags, has);
+
+	/* Nor does it outdate the disks that a second Primary relies on. */
+	b->env.two_primaries = ~0ULL;
+	start(b, &promote);
+	yes(b, 0, 1, 0);
+	KUNIT_EXPECT_EQ(test, b->acts.apply.primary_nodes, 3);
+	drbd_twopc_applied(&b->tp, &b->env, DRBD_SS_SUCCESS, &b->acts);
+	commit = sent(b, DRBD_TWOPC_COMMIT, 1);
+	KUNIT_ASSERT_NOT_NULL(test, commit);
+	KUNIT_EXPECT_EQ(test, commit->flags, has);
+	KUNIT_EXPECT_EQ(test, commit->primary_nodes, 2);
 
 	b->env.data_access = false;
 	start(b, &promote);

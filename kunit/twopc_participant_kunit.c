@@ -71,6 +71,11 @@ static void twopc_lost_quorum_test(struct kunit *test)
 	prepare(b, 0, 0, NONE, NOV, 0, 0);
 	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_RETRY, 1));
 	b->env.empty_pending = false;
+	b->env.effects_pending = true;
+	b->tid++;
+	prepare(b, 0, 0, NONE, NOV, 0, 0);
+	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_RETRY, 1));
+	b->env.effects_pending = false;
 	b->tid++;
 	prepare(b, 0, 0, NONE, NOV, 0, 0);
 	KUNIT_EXPECT_NULL(test, sent(b, DRBD_TWOPC_RETRY, 1));
@@ -346,6 +351,7 @@ static void twopc_commit_test(struct kunit *test)
 	apply = &b->acts.apply;
 	KUNIT_EXPECT_FALSE(test, apply->initiator);
 	KUNIT_EXPECT_EQ(test, apply->outdate, row->outdate);
+	KUNIT_EXPECT_TRUE(test, apply->far_primary || !row->outdate);
 	KUNIT_EXPECT_EQ(test, apply->peer_outdated, row->peer_outdated);
 	KUNIT_EXPECT_EQ(test, apply->members, row->members);
 	KUNIT_EXPECT_EQ(test, apply->departed, row->departed);

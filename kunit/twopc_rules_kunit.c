@@ -222,9 +222,6 @@ struct after_row {
 };
 
 static const struct after_row after_rows[] = {
-	{ "success", { DRBD_SS_SUCCESS }, { DRBD_TWOPC_CONNECTED } },
-	{ "cluster-wide success", { DRBD_SS_CW_SUCCESS, .primary = true },
-	  { DRBD_TWOPC_CONNECTED } },
 	{ "timeout", { DRBD_SS_TIMEOUT }, { DRBD_TWOPC_CONNECT_AGAIN, 50 } },
 	{ "concurrent", { DRBD_SS_CONCURRENT_ST_CHG }, { DRBD_TWOPC_CONNECT_AGAIN, 50 } },
 	{ "transient", { DRBD_SS_IN_TRANSIENT_STATE }, { DRBD_TWOPC_CONNECT_AGAIN, 50 } },

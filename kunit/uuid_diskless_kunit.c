@@ -8,9 +8,6 @@
 #include "../meta/uuid_rules.h"
 #include "uuid_fixture.h"
 
-static const struct drbd_diskless_opts suspend_io, io_error = { .io_error = true };
-static const struct drbd_diskless_opts intentional = { .intentional = true };
-
 #define ALL_ONES DRBD_UUID_UNKNOWN
 
 /**
@@ -20,7 +17,7 @@ static const struct drbd_diskless_opts intentional = { .intentional = true };
  * @absent: disk state of node 2, which is not connected
  * @absent_uuid: current UUID that node 2 last reported
  * @rotate: expected: the UUID must be rotated
- * @opts: options
+ * @intentional: node 0 is configured to have no disk
  * @no_bitmap: node 2 is configured to have no disk
  * @syncing: node 2 was being synced by a third node
  * @proto: protocol version of node 1
@@ -31,7 +28,7 @@ struct rotate_row {
 	enum drbd_disk absent;
 	u64 absent_uuid;
 	bool rotate;
-	const struct drbd_diskless_opts *opts;
+	bool intentional;
 	bool no_bitmap;
 	bool syncing;
 	int proto;
@@ -45,15 +42,15 @@ static const struct rotate_row rotates[] = {
 		T, true },
 	{ "this node is in sync", { 0, ALL_ONES, T, ALL_ONES }, DRBD_D_OUTDATED, T, true },
 	{ "this node never has a disk", { 0, ALL_ONES, T, ALL_ONES }, DRBD_D_OUTDATED, T, false,
-		&intentional },
+		.intentional = true },
 	{ "the peer's own slot does not matter", { T, 0, T, ALL_ONES }, DRBD_D_OUTDATED, T,
 		false },
 	{ "the absent node never has a disk", { T, ALL_ONES, 0, ALL_ONES }, DRBD_D_DISKLESS, T,
 		false, .no_bitmap = true },
 	{ "never has a disk, no node is behind", { 0, ALL_ONES, ALL_ONES, ALL_ONES },
-		DRBD_D_OUTDATED, T, true, &intentional },
+		DRBD_D_OUTDATED, T, true, .intentional = true },
 	{ "never has a disk, an unknown node is behind", { 0, ALL_ONES, ALL_ONES, T },
-		DRBD_D_OUTDATED, T, true, &intentional },
+		DRBD_D_OUTDATED, T, true, .intentional = true },
 	{ "the absent node had it", { T, ALL_ONES, T, ALL_ONES }, DRBD_D_UNKNOWN, P(U),
 		true },
 	{ "the absent node was not heard of", { T, ALL_ONES, T, ALL_ONES }, DRBD_D_OUTDATED,
@@ -73,11 +70,11 @@ static const struct rotate_row rotates[] = {
 KUNIT_ARRAY_PARAM_DESC(rotate, rotates, name);
 
 /* On a node that has not created a UUID yet */
-static bool needs_uuid(const struct fixture *f, const struct drbd_diskless_opts *opts)
+static bool needs_uuid(const struct fixture *f, bool intentional)
 {
 	static const struct drbd_exposed_uuid none;
 
-	return drbd_diskless_must_rotate(&f->ids, &f->env, &none, opts);
+	return drbd_diskless_must_rotate(&f->ids, &f->env, &none, intentional);
 }
 
 static void diskless_rotate_test(struct kunit *test)
@@ -99,11 +96,11 @@ static void diskless_rotate_test(struct kunit *test)
 	f->view[2].current_uuid = row->absent_uuid;
 	if (row->syncing)
 		f->view[2].flags = DRBD_UUID_FLAG_SYNC_TARGET;
-	KUNIT_EXPECT_EQ(test, needs_uuid(f, row->opts ?: &suspend_io), row->rotate);
+	KUNIT_EXPECT_EQ(test, needs_uuid(f, row->intentional), row->rotate);
 	/* Only the UUIDs of an UpToDate peer count. */
 	if (row->rotate && row->absent_uuid == T) {
 		f->env.peer[1].disk = DRBD_D_CONSISTENT;
-		KUNIT_EXPECT_FALSE(test, needs_uuid(f, row->opts ?: &suspend_io));
+		KUNIT_EXPECT_FALSE(test, needs_uuid(f, row->intentional));
 	}
 }
 
@@ -112,19 +109,19 @@ static void diskless_rotate_unknown_test(struct kunit *test)
 	struct fixture *f = setup(test, 0, 0);
 
 	f->ids.exposed = U;
-	KUNIT_EXPECT_FALSE(test, needs_uuid(f, &suspend_io));
+	KUNIT_EXPECT_FALSE(test, needs_uuid(f, false));
 	add_peer(f, 2, DRBD_D_UNKNOWN, DRBD_R_OFF);
 	f->env.peer[2].uuids = NULL;
-	KUNIT_EXPECT_TRUE(test, needs_uuid(f, &suspend_io));
+	KUNIT_EXPECT_TRUE(test, needs_uuid(f, false));
 	/* An Inconsistent disk counts, too. */
 	f->env.peer[2].disk = DRBD_D_INCONSISTENT;
-	KUNIT_EXPECT_TRUE(test, needs_uuid(f, &suspend_io));
+	KUNIT_EXPECT_TRUE(test, needs_uuid(f, false));
 	/* It is connected and gets the writes. */
 	f->env.peer[2].repl = DRBD_R_ESTABLISHED;
-	KUNIT_EXPECT_FALSE(test, needs_uuid(f, &suspend_io));
+	KUNIT_EXPECT_FALSE(test, needs_uuid(f, false));
 	f->env.peer[2].repl = DRBD_R_OFF;
 	f->env.peer[2].configured = false;
-	KUNIT_EXPECT_FALSE(test, needs_uuid(f, &suspend_io));
+	KUNIT_EXPECT_FALSE(test, needs_uuid(f, false));
 }
 
 /* A connected peer lost its disk, and the peer with data does not know. */
@@ -140,15 +137,15 @@ static void diskless_rotate_disk_lost_test(struct kunit *test)
 		f->view[1].bitmap[n] = DRBD_UUID_UNKNOWN;
 	f->view[1].bitmap[0] = T;
 	f->view[2].current_uuid = P(U);
-	KUNIT_EXPECT_TRUE(test, needs_uuid(f, &suspend_io));
+	KUNIT_EXPECT_TRUE(test, needs_uuid(f, false));
 	f->env.peer[2].disk = DRBD_D_INCONSISTENT;
-	KUNIT_EXPECT_FALSE(test, needs_uuid(f, &suspend_io));
+	KUNIT_EXPECT_FALSE(test, needs_uuid(f, false));
 	f->env.peer[2].disk = DRBD_D_FAILED;
 	f->view[2].current_uuid = A;
-	KUNIT_EXPECT_FALSE(test, needs_uuid(f, &suspend_io));
+	KUNIT_EXPECT_FALSE(test, needs_uuid(f, false));
 	f->view[2].current_uuid = U;
 	f->env.peer[2].no_bitmap = true;
-	KUNIT_EXPECT_FALSE(test, needs_uuid(f, &suspend_io));
+	KUNIT_EXPECT_FALSE(test, needs_uuid(f, false));
 }
 
 /* Node 2 stays away, and node 1 has its old UUID in a bitmap slot. */
@@ -165,24 +162,24 @@ static void diskless_rotate_once_test(struct kunit *test)
 	f->view[1].bitmap[2] = U;
 	drbd_diskless_rotate_uuid(&f->ids, &f->env, &exposed, A, 1);
 	KUNIT_EXPECT_FALSE(test,
-			   drbd_diskless_must_rotate(&f->ids, &f->env, &exposed, &intentional));
+			   drbd_diskless_must_rotate(&f->ids, &f->env, &exposed, true));
 	drbd_exposed_mark_shared(&exposed);
 	KUNIT_EXPECT_TRUE(test,
-			  drbd_diskless_must_rotate(&f->ids, &f->env, &exposed, &intentional));
+			  drbd_diskless_must_rotate(&f->ids, &f->env, &exposed, true));
 	/* Node 1 is connected to it, and may resync it. */
 	f->env.members = 0x7;
 	drbd_diskless_rotate_uuid(&f->ids, &f->env, &exposed, B, 2);
 	KUNIT_EXPECT_TRUE(test,
-			  drbd_diskless_must_rotate(&f->ids, &f->env, &exposed, &intentional));
+			  drbd_diskless_must_rotate(&f->ids, &f->env, &exposed, true));
 	f->env.peer[2].no_bitmap = true;
 	drbd_diskless_rotate_uuid(&f->ids, &f->env, &exposed, C, 3);
 	KUNIT_EXPECT_FALSE(test,
-			   drbd_diskless_must_rotate(&f->ids, &f->env, &exposed, &intentional));
+			   drbd_diskless_must_rotate(&f->ids, &f->env, &exposed, true));
 	/* Its own detached disk has that UUID. */
 	f->env.disk = DRBD_D_DISKLESS;
 	f->ids.current_uuid = C;
 	KUNIT_EXPECT_TRUE(test,
-			  drbd_diskless_must_rotate(&f->ids, &f->env, &exposed, &intentional));
+			  drbd_diskless_must_rotate(&f->ids, &f->env, &exposed, true));
 }
 
 /* Node 1 has moved on from U without knowing A. */
@@ -197,13 +194,13 @@ static void diskless_overtaken_test(struct kunit *test)
 	drbd_diskless_rotate_uuid(&f->ids, &f->env, &exposed, A, 1);
 	f->view[1].current_uuid = B;
 	f->view[1].history[0] = U;
-	KUNIT_EXPECT_EQ(test, drbd_diskless_compare(&f->ids, &f->env, 1, &exposed, &io_error, 0),
+	KUNIT_EXPECT_EQ(test, drbd_diskless_compare(&f->ids, &f->env, 1, &exposed, true, 0),
 			DRBD_EXPOSED_ADOPT);
 	f->env.role = DRBD_ROLE_PRIMARY;
-	KUNIT_EXPECT_EQ(test, drbd_diskless_compare(&f->ids, &f->env, 1, &exposed, &io_error, 0),
+	KUNIT_EXPECT_EQ(test, drbd_diskless_compare(&f->ids, &f->env, 1, &exposed, true, 0),
 			DRBD_EXPOSED_RETRY);
 	drbd_exposed_mark_used(&exposed);
-	KUNIT_EXPECT_EQ(test, drbd_diskless_compare(&f->ids, &f->env, 1, &exposed, &io_error, 0),
+	KUNIT_EXPECT_EQ(test, drbd_diskless_compare(&f->ids, &f->env, 1, &exposed, true, 0),
 			DRBD_EXPOSED_DISCONNECT);
 }
 
@@ -230,7 +227,7 @@ static void diskless_confirm_test(struct kunit *test)
 	add_peer(f, 4, DRBD_D_UNKNOWN, DRBD_R_OFF);
 	f->env.peer[3].uuids = NULL;
 	f->view[4].current_uuid = U;
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_hold(&exposed, &suspend_io, 0));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_hold(&exposed, false, 0));
 	KUNIT_EXPECT_EQ(test,
 			drbd_diskless_rotate_uuid(&f->ids, &f->env, &exposed, NEXT, 0xffffffff),
 			0xeULL);
@@ -240,10 +237,10 @@ static void diskless_confirm_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->view[4].current_uuid, U);
 	KUNIT_EXPECT_EQ(test, exposed.marks, 0xeULL);
 	KUNIT_EXPECT_TRUE(test, exposed.unconfirmed);
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_hold(&exposed, &suspend_io, 0xfffffffe));
-	KUNIT_EXPECT_TRUE(test, drbd_diskless_must_hold(&exposed, &suspend_io, 0xffffffff));
-	KUNIT_EXPECT_TRUE(test, drbd_diskless_must_hold(&exposed, &suspend_io, 0));
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_hold(&exposed, &io_error, 0));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_hold(&exposed, false, 0xfffffffe));
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_must_hold(&exposed, false, 0xffffffff));
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_must_hold(&exposed, false, 0));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_hold(&exposed, true, 0));
 
 	/* Earlier epochs and non-durable writes do not confirm it. */
 	drbd_diskless_barrier_ack(&exposed, 1, 0xfffffffe, true);
@@ -260,7 +257,7 @@ static void diskless_confirm_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_diskless_confirm(&exposed, &f->env, 6, true));
 	KUNIT_EXPECT_FALSE(test, exposed.unconfirmed);
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_confirm(&exposed, &f->env, 6, true));
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_hold(&exposed, &suspend_io, 1));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_hold(&exposed, false, 1));
 }
 
 /* A sync target gets missed writes by resync, and need not confirm. */
@@ -297,8 +294,8 @@ static void diskless_unconfirmed_test(struct kunit *test)
 	/*
 	 * Writes of both are held, but only those of the last one confirm it.
 	 */
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_hold(&exposed, &suspend_io, 4));
-	KUNIT_EXPECT_TRUE(test, drbd_diskless_must_hold(&exposed, &suspend_io, 5));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_hold(&exposed, false, 4));
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_must_hold(&exposed, false, 5));
 	drbd_diskless_barrier_ack(&exposed, 1, 6, true);
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_confirm(&exposed, &f->env, 2, true));
 	drbd_diskless_barrier_ack(&exposed, 1, 7, true);
@@ -306,20 +303,20 @@ static void diskless_unconfirmed_test(struct kunit *test)
 	drbd_diskless_rotate_uuid(&f->ids, &f->env, &exposed, D, 9);
 	KUNIT_EXPECT_EQ(test, exposed.predecessors[0], P(C));
 	KUNIT_EXPECT_EQ(test, exposed.predecessors[1], 0);
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_hold(&exposed, &suspend_io, 8));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_hold(&exposed, false, 8));
 	/*
 	 * What was written before the last one may complete, but confirms
 	 * nothing.
 	 */
 	drbd_diskless_rotate_uuid(&f->ids, &f->env, &exposed, E, 11);
-	KUNIT_EXPECT_TRUE(test, drbd_diskless_must_hold(&exposed, &suspend_io, 10));
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_must_hold(&exposed, false, 10));
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_release_held(&exposed, false, true));
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_release_held(&exposed, true, false));
 	KUNIT_EXPECT_TRUE(test, drbd_diskless_release_held(&exposed, true, true));
 	KUNIT_EXPECT_TRUE(test, exposed.unconfirmed);
 	KUNIT_EXPECT_EQ(test, exposed.predecessors[0], 0);
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_hold(&exposed, &suspend_io, 10));
-	KUNIT_EXPECT_TRUE(test, drbd_diskless_must_hold(&exposed, &suspend_io, 11));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_hold(&exposed, false, 10));
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_must_hold(&exposed, false, 11));
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_release_held(&exposed, true, true));
 	drbd_diskless_confirm(&exposed, &f->env, 0, true);
 	/* Only DRBD_MAX_PREDECESSORS are remembered. */
@@ -327,7 +324,7 @@ static void diskless_unconfirmed_test(struct kunit *test)
 	for (n = 0; n < DRBD_MAX_PREDECESSORS; n++)
 		drbd_diskless_rotate_uuid(&f->ids, &f->env, &exposed, E + 2 * n, 10);
 	KUNIT_EXPECT_EQ(test, exposed.predecessors[DRBD_MAX_PREDECESSORS - 1], P(D));
-	KUNIT_EXPECT_TRUE(test, drbd_diskless_must_hold(&exposed, &suspend_io, 9));
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_must_hold(&exposed, false, 9));
 }
 
 /**
@@ -403,8 +400,7 @@ static void diskless_compare_test(struct kunit *test)
 	f->view[3].history[0] = row->current_uuid;
 	exposed.unconfirmed = has(row->flags, 'U');
 	KUNIT_EXPECT_EQ(test, drbd_diskless_compare(&f->ids, &f->env, 1, &exposed,
-						    has(row->flags, 'E') ? &io_error :
-						    &suspend_io, has(row->flags, 'R')),
+						    has(row->flags, 'E'), has(row->flags, 'R')),
 			row->verdict);
 }
 

@@ -388,6 +388,7 @@ static void finish_elsewhere_test(struct kunit *test)
 	drbd_uuid_detect_finished(&f->ids, &f->env, 1, 0, &moves);
 	KUNIT_EXPECT_EQ(test, moves.changed, 0x34ULL);
 	KUNIT_EXPECT_EQ(test, moves.clear, 0x34ULL);
+	KUNIT_EXPECT_TRUE(test, moves.notify_peers);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[2].uuid, 0);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[3].uuid, B);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[4].uuid, 0);
@@ -525,12 +526,18 @@ static void finish_copied_test(struct kunit *test)
 	drbd_uuid_set_slot(&f->ids, 6, C, 3);
 	drbd_uuid_detect_finished(&f->ids, &f->env, 1, 0, &moves);
 	KUNIT_EXPECT_EQ(test, moves.changed, 8);
+	KUNIT_EXPECT_FALSE(test, moves.notify_peers);
 	KUNIT_EXPECT_EQ(test, moves.nr_copies, 1);
 	KUNIT_EXPECT_EQ(test, moves.copies[0].from, 4);
 	KUNIT_EXPECT_EQ(test, moves.copies[0].to, 3);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[3].uuid, B);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[3].dagtag, 5);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[5].uuid, C);
+
+	/* A later generation is not given up. */
+	drbd_uuid_set_slot(&f->ids, 3, C, 7);
+	drbd_uuid_detect_finished(&f->ids, &f->env, 1, 0, &moves);
+	KUNIT_EXPECT_EQ(test, moves.changed, 0);
 
 	/* Nothing to copy from, and nothing to be overwritten. */
 	drbd_uuid_set_slot(&f->ids, 3, C, 3);

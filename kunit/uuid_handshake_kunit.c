@@ -324,6 +324,22 @@ static void handshake_attach_idle_primary_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_REVERT_SELF);
 }
 
+/* The peer has got one of two unconfirmed generations, which is in a slot. */
+static void handshake_revert_two_test(struct kunit *test)
+{
+	static const struct hs_row row = { "", "C=a H=c", "C=b H=c", .proto = 124 };
+	struct drbd_handshake *h = make_handshake(test, &row);
+	struct drbd_peer_uuids *view = (struct drbd_peer_uuids *)h->c.view;
+	struct drbd_uuids *ids = (struct drbd_uuids *)h->c.ids;
+	int third = DRBD_NODES - 1;
+
+	ids->slots[third].uuid = view->current_uuid;
+	ids->slots[h->c.peer].confirmed = ids->history[0];
+	drbd_uuid_compare_fix(ids, view, h->c.peer, DRBD_FIX_REVERT_SELF, 0);
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_equal(ids->current_uuid, view->history[0]));
+	KUNIT_EXPECT_EQ(test, ids->slots[third].uuid, 0);
+}
+
 /* The peer never got UUID a. A fenced disk does not pass it on. */
 static void handshake_fenced_unused_test(struct kunit *test)
 {
@@ -891,6 +907,7 @@ static struct kunit_case handshake_cases[] = {
 	KUNIT_CASE(handshake_attach_meets_target_test),
 	KUNIT_CASE(handshake_attach_unused_test),
 	KUNIT_CASE(handshake_attach_idle_primary_test),
+	KUNIT_CASE(handshake_revert_two_test),
 	KUNIT_CASE(handshake_fenced_unused_test),
 	KUNIT_CASE(handshake_last_disk_test),
 	KUNIT_CASE(handshake_repl_test),

@@ -399,7 +399,8 @@ static void recv_reported_weak_test(struct kunit *test)
 
 	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
 	add_peer(f, 2, DRBD_D_OUTDATED, DRBD_R_SYNC_TARGET);
-	f->view[1].node_mask = 0xf4;
+	/* Its own bit does not count. */
+	f->view[1].node_mask = 0xf6;
 	f->view[1].flags = DRBD_UUID_FLAG_STABLE;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_reported_weak(&f->env), 0);
 	f->env.peer[1].role = DRBD_ROLE_PRIMARY;

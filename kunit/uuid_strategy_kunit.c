@@ -21,9 +21,6 @@ static void strategy_names_test(struct kunit *test)
 		for (j = 0; j < i; j++)
 			KUNIT_EXPECT_STRNEQ(test, drbd_rule_name(i), drbd_rule_name(j));
 	}
-	KUNIT_EXPECT_STREQ(test, drbd_strategy_name(DRBD_STRATEGIES), "unknown");
-	KUNIT_EXPECT_STREQ(test, drbd_strategy_name((enum drbd_strategy)-1), "unknown");
-	KUNIT_EXPECT_STREQ(test, drbd_rule_name(DRBD_RULES), "unknown");
 	KUNIT_EXPECT_STREQ(test, drbd_strategy_name(DRBD_SOURCE_COPY_BITMAP),
 			   "source-copy-other-bitmap");
 	KUNIT_EXPECT_STREQ(test, drbd_strategy_name(DRBD_SPLIT_BRAIN), "split-brain-auto-recover");

@@ -58,12 +58,12 @@ static void verify_stop_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, v.stop, U64_MAX);
 	drbd_verify_start_source(&v, 12, 97);
 	KUNIT_EXPECT_EQ(test, v.stop, 12);
-	KUNIT_EXPECT_TRUE(test, drbd_verify_next(&v, true, &sector, &size));
+	KUNIT_EXPECT_TRUE(test, drbd_verify_next(&v, &sector, &size));
 	KUNIT_EXPECT_EQ(test, sector, 0);
 	KUNIT_EXPECT_EQ(test, size, 4096);
-	KUNIT_EXPECT_TRUE(test, drbd_verify_next(&v, false, &sector, &size));
+	KUNIT_EXPECT_TRUE(test, drbd_verify_next(&v, &sector, &size));
 	KUNIT_EXPECT_EQ(test, sector, 8);
-	KUNIT_EXPECT_FALSE(test, drbd_verify_next(&v, false, &sector, &size));
+	KUNIT_EXPECT_FALSE(test, drbd_verify_next(&v, &sector, &size));
 	KUNIT_EXPECT_FALSE(test, drbd_verify_result(&v, 0, 4096, DRBD_VERIFY_IN_SYNC, &report));
 	KUNIT_EXPECT_TRUE(test, drbd_verify_result(&v, 8, 4096, DRBD_VERIFY_IN_SYNC, &report));
 	KUNIT_EXPECT_EQ(test, drbd_verify_resume(&v), 16);
@@ -71,17 +71,17 @@ static void verify_stop_test(struct kunit *test)
 	/* a stop on a block boundary excludes the next block */
 	drbd_verify_start(&v, 2049, 12, 0);
 	drbd_verify_start_source(&v, 8, 118);
-	KUNIT_EXPECT_TRUE(test, drbd_verify_next(&v, true, &sector, &size));
-	KUNIT_EXPECT_FALSE(test, drbd_verify_next(&v, false, &sector, &size));
+	KUNIT_EXPECT_TRUE(test, drbd_verify_next(&v, &sector, &size));
+	KUNIT_EXPECT_FALSE(test, drbd_verify_next(&v, &sector, &size));
 	KUNIT_EXPECT_TRUE(test, drbd_verify_result(&v, 0, 4096, DRBD_VERIFY_IN_SYNC, &report));
 
 	/* at least one request is made */
 	drbd_verify_start(&v, 2049, 12, 2048);
 	drbd_verify_start_source(&v, 0, 118);
-	KUNIT_EXPECT_TRUE(test, drbd_verify_next(&v, true, &sector, &size));
+	KUNIT_EXPECT_TRUE(test, drbd_verify_next(&v, &sector, &size));
 	KUNIT_EXPECT_EQ(test, sector, 2048);
 	KUNIT_EXPECT_EQ(test, size, 512);
-	KUNIT_EXPECT_FALSE(test, drbd_verify_next(&v, true, &sector, &size));
+	KUNIT_EXPECT_FALSE(test, drbd_verify_next(&v, &sector, &size));
 	KUNIT_EXPECT_TRUE(test, drbd_verify_result(&v, 2048, 512, DRBD_VERIFY_SKIP, &report));
 	KUNIT_EXPECT_EQ(test, v.skipped, 1);
 	KUNIT_EXPECT_EQ(test, drbd_verify_resume(&v), 0);
@@ -168,7 +168,7 @@ static void verify_random_test(struct kunit *test)
 				drbd_verify_start(&v, capacity, shift, start);
 				KUNIT_ASSERT_EQ(test, start, v.start);
 			}
-			KUNIT_ASSERT_TRUE(test, drbd_verify_next(&v, false, &sector, &size));
+			KUNIT_ASSERT_TRUE(test, drbd_verify_next(&v, &sector, &size));
 			KUNIT_ASSERT_LE(test, sector + size / 512, capacity);
 			if (result == DRBD_VERIFY_OUT_OF_SYNC)
 				found += size / 512;
@@ -179,7 +179,7 @@ static void verify_random_test(struct kunit *test)
 		drbd_verify_end(&v, &report);
 		add_up(&found_logged, &report.found);
 		add_up(&busy_logged, &report.busy);
-		KUNIT_ASSERT_FALSE(test, drbd_verify_next(&v, false, &sector, &size));
+		KUNIT_ASSERT_FALSE(test, drbd_verify_next(&v, &sector, &size));
 		KUNIT_ASSERT_EQ(test, found_logged, found);
 		KUNIT_ASSERT_EQ(test, busy_logged, skipped + v.skipped);
 		KUNIT_ASSERT_EQ(test, drbd_verify_resume(&v), 0);

@@ -93,7 +93,7 @@ class World:
             else:
                 self.apply(message)
                 kind = next(k for k in KINDS if k in message)
-                self.log.append([message["action"], kind, message[kind].get("info")])
+                self.log.append([message["action"], kind, message[kind].get("info"), "more" in message])
             yield
 
     def has(self, wanted):

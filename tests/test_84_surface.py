@@ -42,6 +42,20 @@ def connected(lab, resource):
     resource.wait_synced()
 
 
+def test_84_other_namespace(cluster):
+    """Commands work from any network namespace; the sockets are in the initial one."""
+    lab, _ = pair(cluster, OLD)
+    node = lab[0]
+    ends = "ipv4:127.0.0.1:7100 ipv4:127.0.0.1:7101"
+
+    def scenario():
+        clean_disk(node)
+        node.sh(f"unshare --net drbdsetup connect r0 {ends} --protocol=C")
+        node.sh(f"for i in $(seq 300); do grep -q ':{7100:04X} 00000000:0000 0A' /proc/net/tcp && exit; sleep 0.1; done; false")
+        node.sh(f"unshare --net drbdsetup disconnect {ends}")
+    with_both(lab, scenario)
+
+
 @pytest.mark.long
 def test_84_module(cluster):
     """Version, parameters and aliases; the lines of devices without a peer; what udev gets to see."""
@@ -67,6 +81,8 @@ def test_84_module(cluster):
         return seen
     with_both(lab, scenario)
     assert names[OLD] and names[OLD] <= names[NEW]
+    versions = re.search(r"\(api:.*?\)", node.sh("cat /proc/drbd"))[0]
+    assert versions in node.sh("dmesg | grep 'drbd: initialized' | tail -1")
 
     for engine in OLD, NEW:
         for parameter, works in ("allow_oos=0", False), ("allow_oos=1", True):

@@ -129,8 +129,11 @@ def test_guide_split_brain(cluster, victims):
     assert kept != lost
     for a, b in links:
         lab.heal(a.number, b.number)
+    wait_view(resource, survivors[0], lambda seen: seen[2][victims[0].name][0] == "StandAlone",
+              "split brain, but not StandAlone")
     for a, b in links:
-        wait_view(resource, a, lambda seen: seen[2][b.name][0] == "StandAlone", "split brain, but not StandAlone")
+        a.wait_until(f"dmesg | grep -E '{b.name}: (retry-connect|split-brain-disconnect) by rule'")
+        assert a.sh(f"drbdsetup cstate {resource.name} {b.number}").strip() != "Connected"
 
     page = Page("split-brain.rst", lab, victim=victims)
     page.follow("Recognizing it", "Discarding the other data")

@@ -37,6 +37,7 @@ A s primary 0
 A s primary 7
 A s secondary 0
 A s detach 0
+A s outdate 0
 A s disk-options 0 --al-extents=100
 A s resize 0
 A s invalidate-remote 0
@@ -124,6 +125,7 @@ TOGETHER = """
 AB adm --force create-md r0
 A adm up r0
 A adm -d adjust r0
+A s new-current-uuid 0 --clear-bitmap
 B adm up r0
 AB adm wait-connect r0
 A adm primary r0

@@ -263,7 +263,7 @@ def test_wrong_settings(cluster):
     """A wrong secret, another protocol, a wrong node id: refused, and the log says why."""
     lab, resource = bring_up(cluster, 2, net={"cram-hmac-alg": "sha256", "shared-secret": '"right"'})
     good = resource.config()
-    for change, why in ((('"right"', '"wrong"'), "authentication failed"),
+    for change, why in ((('"right"', '"wrong"'), "Authentication of peer failed"),
                         (("protocol C", "protocol A"), "incompatible protocol settings"),
                         (("node-id 0", "node-id 7"), "node id")):
         lab[1].sh(f"drbdadm down {resource.name}")
@@ -539,7 +539,7 @@ def test_hostile_peer(cluster):
 
 
 HOSTILE_CASES = {
-    "garbage": "wrong magic value",
+    "garbage": "Wrong magic value",
     "data-before-handshake": "P_DATA",
     "features-of-other-length": "P_CONNECTION_FEATURES",
     "other-node-id": "node id",

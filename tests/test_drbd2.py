@@ -175,10 +175,12 @@ def live(nodes, addresses, disks, parallel):
     for one in all_:
         log = one.check_notifications()
         assert any(entry[:2] == ["change", "peer-device"] for entry in log), log
+        assert [entry[3] for entry in log if entry[:2] == ["create", "connection"]] == [True, True], log
     parallel(lambda one: one.do("resource-down"), all_)
     for one in all_:
         log = one.check_notifications()
         assert log[-1][:2] == ["destroy", "resource"], log
+        assert [entry[3] for entry in log if entry[:2] == ["destroy", "peer-device"]] == [True, True], log
         assert all(value["context"]["resource-name"] != NAME for _, value in one.ask(objects=True)["objects"])
         one.ask(end=True)
 

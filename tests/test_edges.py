@@ -35,6 +35,21 @@ def test_volumes_come_later(cluster):
     finish(lab, resource)
 
 
+def test_volume_comes_back_with_two_primaries(cluster):
+    """A node deletes a volume and creates it again. It does not wait for the acks that its old one got."""
+    lab, resource = bring_up(cluster, 2, net={"allow-two-primaries": "yes"})
+    skip_initial_sync(lab, resource)
+    resource.primary(lab[0])
+    write = f"dd if=/dev/urandom of={resource.device} bs=4k count=4 oflag=direct"
+    lab[0].sh(write)
+    lab[1].sh("drbdsetup detach 0 && drbdsetup del-minor 0 && drbdadm new-minor r0 && drbdadm attach r0")
+    in_sync(lab, resource)
+    lab[0].sh(write)
+    assert "conn( Connected ->" not in lab[1].sh("dmesg")
+    resource.secondary(lab[0])
+    finish(lab, resource)
+
+
 def test_lone_survivor(cluster):
     """The Primary dies, and the only other node need not wait for anybody to have good data."""
     lab, resource = bring_up(cluster, nodes=2, net={"ping-int": "3", "ping-timeout": "30"}, disk=FAST)

@@ -95,6 +95,15 @@ def test_prefixes_and_causes(cluster):
     finish(lab, resource)
 
 
+def test_closed_by_peer(cluster):
+    """A node says why it has lost a peer that left without asking."""
+    lab, resource = start(cluster, 2)
+    lab.disturbed = True
+    lab[1].sh("drbdadm disconnect --force r0")
+    logs(lab[0], r"drbd r0 node1: (sock was (reset|shut down) by peer|meta connection shut down by peer\.)")
+    finish(lab, resource)
+
+
 def test_refusal_names_the_peer(cluster):
     """The command and the log name the peer that declined, whose log has the reason."""
     lab, resource = start(cluster, 3, diskless=(1, 2), **{"auto-promote-timeout": "2"})

@@ -169,6 +169,14 @@ def test_write_ordering_options(cluster):
             "drbdsetup attach 0 /dev/vda /dev/vda internal; drbdsetup primary r0")
     assert status(node)["devices"][0]["written"] == 0
     assert ("F", "F") in metadata_writes("", 1)
+
+    # The weakest method of any volume counts, whichever volume that is.
+    node.sh("set -e; drbdmeta --force 1 v09 /dev/vdb internal create-md 1; drbdsetup new-minor r0 1 1; "
+            "drbdsetup attach 1 /dev/vdb /dev/vdb internal")
+    for minor in 0, 1:
+        node.sh(f"drbdsetup disk-options {minor} --set-defaults --disk-flushes=no && "
+                f"drbdsetup disk-options {1 - minor} --set-defaults --disk-drain=no")
+        assert status(node)["write-ordering"] == "drain", minor
     node.sh("drbdsetup down r0")
 
 
@@ -221,7 +229,9 @@ def test_device_options(cluster):
     node.sh("drbdsetup attach 0 /dev/vda /dev/vda internal")
     limits = node.sh("cd /sys/block/drbd0/queue; cat max_hw_sectors_kb logical_block_size discard_max_bytes")
     assert limits.split() == ["64", "2048", "0"]
-    node.sh("drbdsetup resize 0 --size=8M && drbdsetup resize 0 --size=8M --al-stripes=4 --al-stripe-size-kB=64 && "
+    node.sh("drbdsetup resize 0 --size=8M && drbdsetup resize 0 --size=8M --al-stripes=2 --al-stripe-size-kB=16 && "
+            # Either option alone leaves the other value as it is.
+            "drbdsetup resize 0 --size=8M --al-stripes=4 && drbdsetup resize 0 --size=8M --al-stripe-size-kB=64 && "
             "drbdsetup down r0")
     assert struct.unpack_from(">II", node.disks[0].path.read_bytes()[-4096:], 0x60) == (4, 64 // 4)
 
@@ -274,7 +284,7 @@ def test_connection_options(cluster):
     peer.sh("dmsetup suspend lower")
     node.sh("drbdsetup net-options r0 1 --timeout=10 --ko-count=1")
     write(node)
-    node.sh("dmesg | grep 'within 1.0 s x 1'")
+    node.sh("dmesg | grep 'within 1.0 s x 1 (timeout x ko-count)'")
     node.sh("drbdsetup net-options r0 1 --timeout=60 --ko-count=7")
     peer.sh("dmsetup resume lower")
     resource.secondary(node)

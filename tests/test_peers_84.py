@@ -138,6 +138,20 @@ def test_84_initial_sync(cluster, kind):
                 pair.expect(node, "Connected .* Inconsistent/Inconsistent")
 
 
+@kinds()
+@pytest.mark.parametrize("command", ["invalidate", "invalidate-remote"])
+@pytest.mark.parametrize("number", [0, 1])
+def test_84_initial_sync_by_invalidate(cluster, kind, command, number):
+    """Between new disks, an invalidate starts the initial sync, and its source is UpToDate from then on."""
+    lab, pair = mixed_pair(cluster, kind, sync=False)
+    source, target = lab[number], lab[1 - number]
+    pair.scribble(source, 256, device="/dev/vda")
+    wanted = pair.data_checksums(nodes=[source])
+    pair.adm(target if command == "invalidate" else source, command)
+    pair.identical()
+    assert pair.data_checksums(nodes=[target]) == wanted
+
+
 def load(pair, node):
     """A writer that has got going."""
     writer = AckedWriter(pair.device, slots=2048)
@@ -357,6 +371,18 @@ def test_84_checksum_resync(cluster, kind):
         pair.identical()
         assert len(resyncs(source)) == count + 1
         assert int(target.sh(received)) - before < resyncs(source)[-1] * 1024 // 4
+
+
+@kinds()
+def test_84_thin_resync(cluster, kind):
+    """The last discard of a thin resync is acknowledged in thousands of packets, all before the end is reported."""
+    _, pair = mixed_pair(cluster, kind, disk={"rs-discard-granularity": "4096"}, disks=(24 << 20,))
+    for source, target in pair.both_ways():
+        source.sh("blkdiscard -f -z -l 23M /dev/vda")
+        count = len(resyncs(source))
+        pair.adm(target, "invalidate")
+        pair.identical()
+        assert len(resyncs(source)) == count + 1
 
 
 def diverge(lab, pair, first, second, blocks=(8, 8), stays_primary=False):
@@ -671,7 +697,7 @@ def test_84_wrong_secret(cluster, kind):
     pair.options["net"]["shared-secret"] = '"wrong"'
     pair.install([lab[1]])
     pair.up([lab[1]])
-    lab[0].wait_until("dmesg | grep -q 'authentication failed'")
+    lab[0].wait_until("dmesg | grep -q 'Authentication of peer failed'")
     assert not any(pair.summary(node)[0].startswith("Connected") for node in lab)
 
 

@@ -72,6 +72,48 @@ def test_buffer_constraints_are_stacked(cluster):
     lab.all("dmsetup remove lower below")
 
 
+def test_unreadable_blocks_are_resynced(cluster):
+    """Also one whose read fails when the disk is Failed already. No activity log covers a read."""
+    whole = "echo 0 16384 linear /dev/vda 0 | dmsetup"
+    lab, resource = bring_up(cluster, LOWER, lambda node: node.sh(f"{whole} create lower"))
+    node = lab[0]
+    resource.primary(node)
+    # Only a resync brings these two blocks to the Primary.
+    lab[1].sh("dd if=/dev/urandom of=/dev/vda bs=4k count=2 oflag=direct")
+    node.sh("set -e; echo 0 8 error | dmsetup create late; "
+            "printf '0 8 error\\n8 8 linear /dev/mapper/late 0\\n16 16368 linear /dev/vda 16\\n' | dmsetup load lower; "
+            "dmsetup resume lower; dmsetup suspend --nolockfs late")
+    read = f"dd if={resource.device} of=/dev/null bs=4k count=1 iflag=direct"
+    late = node.spawn(f"{read} skip=1")
+    node.wait_until("grep -E '^ *1 +0$' /sys/block/drbd0/inflight")
+    node.sh(f"{read} && sleep 1 && dmsetup resume late")
+    late.check(120)
+    disks(resource, node, "Diskless")
+    node.sh(f"{whole} load lower && dmsetup resume lower && dmsetup remove late")
+    node.wait_until(f"drbdadm attach {resource.name}")
+    in_sync(lab, resource)
+    assert len(set(lab.all("dd if=/dev/vda bs=4k count=2 iflag=direct | md5sum"))) == 1
+    finish(lab, resource)
+
+
+def test_failed_requests_are_logged(cluster):
+    """A read error, a request without good data and a write on a Secondary each say so, but do not flood the log."""
+    lab, resource = bring_up(cluster, LOWER, lambda node: node.sh("echo 0 16384 linear /dev/vda 0 | dmsetup create lower"))
+    lab.disturbed = True
+    node = lab[0]
+    resource.primary(node)
+    node.sh(f"drbdadm disconnect {resource.name}")
+    node.sh(f"exec 3<>{resource.device}; echo 0 16384 error | dmsetup load lower; dmsetup resume --nolockfs lower; "
+            "for i in $(seq 40); do dd of=/dev/null bs=4k count=1 iflag=direct <&3; done; "
+            f"drbdsetup secondary --force {resource.name}; ! dd if=/dev/zero bs=4k count=1 oflag=direct >&3")
+    log = node.sh("dmesg")
+    assert "local READ IO error" in log
+    assert 0 < log.count("IO ERROR: neither local nor remote data") < 40
+    assert "Rejected WRITE request, not in Primary role." in log
+    resource.down()
+    lab.all("dmsetup remove lower")
+
+
 def test_rejected_requests(cluster):
     """BLK_STS_INVAL from the backing device goes to the caller, unless a peer has the write already."""
     def make(node):

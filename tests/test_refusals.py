@@ -299,3 +299,13 @@ def test_namespace_goes(cluster):
     done = cluster(1, engine="9", disks=SHARED_DISKS, capture=False)[0].run(NAMESPACE, timeout=900)
     assert not done.rc and not done.out.strip(), done.out + done.err
     assert "assigned to a different network namespace" in done.err, done.err
+
+
+def test_strict_names_switched_on(cluster):
+    """Names from before are kept, and the log tells which they are."""
+    node = cluster(1, engine="9", disks=SHARED_DISKS, capture=False)[0]
+    node.sh("set -e; modprobe drbd; cd /sys/module/drbd/parameters; echo N > strict_names; "
+            "drbdsetup new-resource a@b 0; drbdsetup new-peer a@b 1 --_name=c@d; drbdsetup new-peer a@b 2 --_name=e; "
+            "echo Y > strict_names; drbdsetup down a@b; cd /; modprobe -r drbd")
+    log = node.sh("dmesg")
+    assert "a@b c@d: non-strict name still in use" in log and " 2 non-strict names still in use" in log, log

@@ -165,6 +165,35 @@ def test_second_source_is_not_left_suspended(cluster):
     finish(lab, resource)
 
 
+def test_paused_at_both_ends(cluster):
+    """resume-sync succeeds if it clears the flag. Only if there is none does it say who else has paused."""
+    lab, resource = bring_up(cluster, 2, disk=FAST)
+    skip_initial_sync(lab, resource)
+    source, target = lab
+    lab.all(f"drbdadm pause-sync {resource.name}")
+    target.sh(f"drbdadm invalidate {resource.name}")
+    replication(resource, source, target, "PausedSyncS")
+    source.sh(f"drbdadm resume-sync {resource.name}")
+    again = source.run(f"drbdadm resume-sync {resource.name}")
+    assert again.rc and "(157)" in again.out + again.err
+    target.sh(f"drbdadm resume-sync {resource.name}")
+    nothing_left(lab, resource)
+    finish(lab, resource)
+
+
+def test_resync_after_a_deleted_peer(cluster):
+    """A volume waits for one that is paused towards some peer, but only as long as that peer is configured."""
+    lab, resource = bring_up(cluster, disk=FAST, volumes=TWO)
+    skip_initial_sync(lab, resource)
+    source, target, other = lab
+    target.sh(f"drbdsetup disk-options 1 --resync-after=0 && drbdsetup pause-sync {resource.name} {other.number} 0")
+    target.sh(f"drbdsetup invalidate 1 --sync-from-peer-node-id={source.number}")
+    replication(resource, target, source, "Established", "PausedSyncT")
+    other.sh(f"drbdadm disconnect {resource.name}")
+    target.sh(f"drbdsetup del-peer {resource.name} {other.number}")
+    replication(resource, target, source, "Established", "Established")
+
+
 def test_invalidate_from_an_absent_peer(cluster):
     """The data is not fetched from another peer than the one that was named."""
     lab, resource = bring_up(cluster, disk=FAST)

@@ -101,6 +101,22 @@ def test_split_brain_by_hand(cluster):
 
 
 @long
+def test_slow_helper_on_one_node(cluster):
+    """A vote that takes longer than ten times ping-timeout does not end the handshake."""
+    lab, resource = prepare(cluster)
+    before = diverge_at_once(lab, resource, f"drbdadm primary {resource.name}")
+    for node in lab:
+        resource.secondary(node)
+        calls(node)
+    lab[1].write_file("/run/helper", HELPER + '[ "$1" != initial-split-brain ] || sleep 16\n')
+    lab[1].sh("chmod +x /run/helper")
+    connect(lab, resource, "--ping-timeout=10 --after-sb-0pri=discard-least-changes")
+    follows(lab, resource, 0, before)
+    assert "NetworkFailure" not in lab[0].sh("dmesg")
+    finish(lab, resource)
+
+
+@long
 def test_split_brain_policies(cluster):
     """Policies decide by who has changed less, and by who is Primary."""
     lab, resource = prepare(cluster, net={"after-sb-0pri": "discard-least-changes",

@@ -31,6 +31,22 @@ def test_connect_int(cluster):
     node.sh("drbdsetup down r0")
 
 
+def test_address_comes_later(cluster):
+    """Without its local address, a connection says so once, and stays Connecting until the address is there."""
+    node, = cluster(1, engine="9", disks=DISKS)
+    node.sh("modprobe drbd")
+    for me in 0, 1:
+        node.sh(f"drbdsetup new-resource r{me} {me}")
+        connect(node, f"r{me}", 1 - me, f"10.99.0.1:710{me}", f"10.99.0.1:710{1 - me}",
+                "--connect-int=1 --ping-timeout=100 --socket-check-timeout=10")
+    log = node.sh("sleep 4; dmesg")
+    assert "NetworkFailure" not in log
+    assert log.count("Configured local address not found") == 2
+    node.sh("ip address add 10.99.0.1/32 dev lo")
+    wait_connected(node, "r0")
+    node.sh("drbdsetup down all; ip address del 10.99.0.1/32 dev lo")
+
+
 def test_socket_check_timeout(cluster):
     """A pair that has its sockets is still Connecting when a later pair with a shorter check is done."""
     node, = cluster(1, engine="9", disks=DISKS)

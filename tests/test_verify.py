@@ -140,6 +140,19 @@ def test_verify_in_parts(cluster):
     finish(lab, resource)
 
 
+def test_verify_source_loses_its_disk(cluster):
+    """The other node does not take the aborted verify for a complete one."""
+    lab, resource = bring_up(cluster, 2, net=ALGS, disk={"c-plan-ahead": "0", "resync-rate": "40k"})
+    skip_initial_sync(lab, resource)
+    lab[1].sh("dmesg -C")
+    lab[0].sh(f"drbdadm verify {resource.name}")
+    lab[1].wait_until(f"drbdsetup events2 --now {resource.name} | grep replication:VerifyT")
+    time.sleep(1)
+    lab[0].sh("drbdsetup detach 0 --force")
+    lab[1].wait_until(f"drbdsetup events2 --now {resource.name} | grep peer-disk:Diskless")
+    assert "Online verify done" not in lab[1].sh("dmesg")
+
+
 def test_verify_of_an_outdated_disk(cluster):
     """It does not get what the Primary writes, so it must not wait for that."""
     lab, resource = bring_up(cluster, 2, net=ALGS, disk=FAST)
@@ -163,6 +176,20 @@ def test_verify_is_refused(cluster):
     lab[0].sh(f"drbdsetup net-options {resource.name} {lab[1].number} --verify-alg=sha1")
     verify(resource, lab[1], lab[0])            # the peer has taken it over
     finish(lab, resource)
+
+
+def test_order_of_refusals(cluster):
+    """Without an algorithm: a peer without a disk is named first, a missing connection is not."""
+    lab, resource = filled(cluster, 2, net={"verify-alg": '""'})
+    lab[1].sh("drbdsetup detach 0")
+    lab[0].wait_until("drbdsetup status r0 | grep -q peer-disk:Diskless")
+    assert "(-5)" in lab[0].run("drbdsetup verify r0 1 0").err
+    lab[0].sh("drbdsetup disconnect r0 1")
+    assert "(-14)" in lab[0].run("drbdsetup verify r0 1 0").err
+    lab[0].sh("drbdsetup net-options r0 1 --verify-alg=crc32c")
+    assert "(-15)" in lab[0].run("drbdsetup verify r0 1 0").err
+    resource.down()
+    lab.all("modprobe -r drbd")
 
 
 def test_checksum_based_resync(cluster):

@@ -34,37 +34,39 @@ static void drbd_drop_bitmap(struct drbd_device *dev)
 }
 
 static int drbd_attach_alloc_bitmap(struct drbd_device *dev, u64 sectors,
-				    struct drbd_bm_layout *layout,
-				    struct drbd_bm_buffer *buffer)
+				    struct drbd_bitmap *bm,
+				    struct drbd_bm_walk *walk)
 {
+	struct drbd_bm_buffer buffer;
+	struct drbd_bm_layout layout;
 	int err;
 
-	err = drbd_bm_layout_init(layout, sectors, dev->sb.layout.bm_max_peers,
+	err = drbd_bm_layout_init(&layout, sectors, dev->sb.layout.bm_max_peers,
 				  ilog2(dev->sb.layout.bm_bytes_per_bit));
 	if (err)
 		return err;
 	if (drbd_fault(dev->minor, DRBD_FAULT_BITMAP_ALLOC))
 		return -ENOMEM;
-	return drbd_bitmap_alloc(buffer, 0, layout->pages);
+	err = drbd_bitmap_alloc(&buffer, 0, layout.pages);
+	if (!err)
+		drbd_bm_setup(bm, &layout, &buffer, walk);
+	return err;
 }
 
 static noinline_for_stack int
 drbd_attach_load_bitmap(struct drbd_device *dev, struct drbd_backing *backing,
 			u64 sectors)
 {
-	struct drbd_bm_buffer buffer;
-	struct drbd_bm_layout layout;
 	struct drbd_bm_walk walk;
 	struct drbd_bitmap bm;
 	int err;
 
-	err = drbd_attach_alloc_bitmap(dev, sectors, &layout, &buffer);
+	err = drbd_attach_alloc_bitmap(dev, sectors, &bm, &walk);
 	if (err)
 		return err;
-	drbd_bm_setup(&bm, &layout, &buffer, &walk);
 	err = drbd_bm_load(backing, &bm);
 	if (err) {
-		drbd_bitmap_free(&buffer, 0, layout.pages);
+		drbd_bitmap_free(&bm.buffer, 0, bm.layout.pages);
 		return err;
 	}
 	while (drbd_bm_walk_step(&bm, &walk))
@@ -83,23 +85,19 @@ drbd_attach_load_bitmap(struct drbd_device *dev, struct drbd_backing *backing,
  */
 int drbd_bitmap_enable(struct drbd_device *dev)
 {
-	struct drbd_bm_buffer buffer;
-	struct drbd_bm_layout layout;
 	struct drbd_bm_walk walk;
 	struct drbd_bitmap bm;
 	int err;
 
-	err = drbd_attach_alloc_bitmap(dev, dev->sb.effective_size, &layout,
-				       &buffer);
+	err = drbd_attach_alloc_bitmap(dev, dev->sb.effective_size, &bm, &walk);
 	if (err)
 		return err;
-	drbd_bm_setup(&bm, &layout, &buffer, &walk);
 	walk = (struct drbd_bm_walk) { .set = true };
 	while (drbd_bm_walk_step(&bm, &walk))
 		cond_resched();
 	err = drbd_bm_write(dev->backing, &bm, &dev->bm_lock);
 	if (err) {
-		drbd_bitmap_free(&buffer, 0, layout.pages);
+		drbd_bitmap_free(&bm.buffer, 0, bm.layout.pages);
 		drbd_fail_disk(dev);
 		return err;
 	}
@@ -116,17 +114,18 @@ int drbd_bitmap_enable(struct drbd_device *dev)
 	return err;
 }
 
+/* An attach in progress; freed by drbd_attach_run() */
 struct drbd_attach_ctx {
 	struct drbd_cmd *cmd;
 	struct drbd_device *dev;
 	struct drbd_disk_conf conf;
-	struct drbd_backing *opened;
+	struct drbd_backing *opened;	/* or an ERR_PTR(); becomes @backing */
 	bool discard_my_data;
-	bool meta_failed;
-	struct drbd_backing *backing;
+	bool meta_failed;		/* the error is from the meta device */
+	struct drbd_backing *backing;	/* NULL once the device owns it */
 	struct drbd_md_attach md;
 	struct drbd_md_error_info why;
-	bool attaching;
+	bool attaching;			/* the disk state has left Diskless */
 };
 
 static int drbd_attach_refuse(struct drbd_attach_ctx *a)
@@ -295,7 +294,7 @@ static void drbd_attach_load_uuids(struct drbd_device *dev)
 	lockdep_assert_held(&dev->res->st.lock);
 
 	ids->current_uuid = sb->current_uuid;
-	/* The metadata does not tell whom the absent nodes may have met. */
+	/* Any absent node may have been connected to others meanwhile. */
 	dev->doubted = ~0ULL;
 	ids->attached = sb->current_uuid;
 	ids->abandoned = 0;
@@ -493,7 +492,7 @@ static int drbd_attach_mark_new_blocks(struct drbd_attach_ctx *a, u64 size)
 			       (u64)get_capacity(dev->disk));
 	unsigned int shift = drbd_md_bit_shift(dev->sb.layout.bm_bytes_per_bit);
 	struct drbd_bm_range fresh = { old >> shift, dev->bm.layout.bits };
-	u32 full = drbd_md_bits_lost(dev->sb.flags) ? DRBD_BM_ALL_SLOTS : 0;
+	u32 full = drbd_md_lost_slots(&dev->sb);
 	int i;
 
 	if (old < size && !drbd_attach_area_is_clean(&dev->sb, &a->conf))
@@ -725,7 +724,7 @@ static int drbd_attach_run(struct drbd_cmd *cmd, void *arg)
 	enum drbd_disk disk;
 	int rv;
 
-	/* This runs in a killed caller if that could not start a thread. */
+	/* cmd->run() calls this directly if killed while creating a thread. */
 	if (fatal_signal_pending(current) ||
 	    mutex_lock_interruptible(&dev->res->admin)) {
 		drbd_attach_ctx_free(a);
@@ -822,8 +821,7 @@ void drbd_volume_release_disk(struct work_struct *work)
 	/* Prefetching extents holds no disk reference. */
 	cancel_work_sync(&dev->actlog.work);
 	if (disk != DRBD_D_DISKLESS) {
-		if (disk == DRBD_D_DETACHING)
-			drbd_bm_write(backing, &dev->bm, &dev->bm_lock);
+		drbd_bm_write(backing, &dev->bm, &dev->bm_lock);
 		drbd_md_sync_backing(dev, backing);
 		drbd_set_disk_state(dev, DRBD_D_DISKLESS, DRBD_CHG_HARD,
 				    "go-diskless", NULL);

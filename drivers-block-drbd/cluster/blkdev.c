@@ -84,7 +84,7 @@ static bool drbd_open_count_inc(struct drbd_device *dev, bool write, u32 tid)
 	if (same) {
 		dev->openers++;
 		dev->writable |= write;
-		/* The quorum of an open volume concerns the others, too. */
+		/* I/O on all volumes depends on the quorum of the open ones. */
 		dev->res->st.ops->refresh(&dev->res->st);
 	}
 	spin_unlock_irq(&dev->res->st.lock);

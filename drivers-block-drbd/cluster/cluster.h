@@ -44,6 +44,7 @@ void drbd_connection_unregister(struct drbd_connection *conn);
 struct drbd_device *drbd_device_create(struct drbd_resource *res, u32 minor,
 				       int volume,
 				       const struct drbd_device_conf *conf);
+void drbd_device_stop(struct drbd_device *dev);
 void drbd_device_unregister(struct drbd_device *dev);
 
 /* Changing the options of connections and resources */
@@ -120,10 +121,9 @@ void drbd_cluster_packet(struct drbd_connection *conn,
 			 const struct drbd_twopc_msg *msg);
 void drbd_cluster_wait_connected(struct drbd_connection *conn);
 void drbd_cluster_reply(struct drbd_connection *conn,
-			const struct drbd_twopc_msg *msg);
+			const struct drbd_twopc_msg *msg, enum drbd_rv rv_84);
 int drbd_cluster_request_84(struct drbd_connection *conn,
 			    const struct drbd_packet *p, bool known_volume);
-void drbd_cluster_reply_84(struct drbd_connection *conn, s32 retcode);
 void drbd_cluster_conn_lost(struct drbd_resource *res, int node_id);
 void drbd_cluster_handshake_progress(struct drbd_connection *conn);
 void drbd_cluster_readers_closed(struct drbd_resource *res);
@@ -188,7 +188,7 @@ struct drbd_resize_request {
 	int err;			/* output: enum drbd_ret, or 0 */
 };
 
-int drbd_resize(struct drbd_cmd *cmd, const struct drbd_resize_parms *parms);
+int drbd_resize(struct drbd_cmd *cmd, const struct drbd_resize_parms *given);
 int drbd_got_sizes(struct drbd_peer_device *pd,
 		   const struct drbd_wire_sizes *sizes);
 int drbd_sizes_handshake(struct drbd_peer_device *pd,
@@ -219,6 +219,8 @@ void drbd_dispatch_init(void);
 
 int drbd_receiver_start(struct drbd_connection *conn);
 void drbd_receiver_stop(struct drbd_connection *conn);
+void drbd_run_handshake_helpers(struct drbd_peer_device *pd,
+				unsigned int notices);
 
 /* Disconnecting at the request of the admin */
 
@@ -233,6 +235,8 @@ void drbd_handshake_reset(struct drbd_connection *conn);
 void drbd_handshake_begin(struct drbd_connection *conn);
 bool drbd_handshake_log_suppressed(struct drbd_connection *conn);
 int drbd_send_volume(struct drbd_peer_device *pd);
+void drbd_answer_new_volume(struct drbd_peer_device *pd, enum drbd_repl repl,
+			    u8 last, u8 now);
 void drbd_handshake_send(struct drbd_connection *conn);
 void drbd_handshake_release(struct drbd_connection *conn);
 void drbd_handshake_abort(struct drbd_connection *conn);
@@ -264,7 +268,12 @@ int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag);
 bool drbd_uuid_revise_claim(struct drbd_peer_device *pd);
 void drbd_handshake_applied(struct drbd_resource *res);
 bool drbd_peer_uuids_expected(struct drbd_connection *conn, bool *connecting);
+void drbd_reconnect_if_attached_outdated(struct drbd_peer_device *pd,
+					 enum drbd_disk from,
+					 enum drbd_disk to);
 void drbd_uuids_reevaluate_state(struct drbd_peer_device *pd, bool exposed);
+bool drbd_new_volume_missed_peer(struct drbd_peer_device *pd,
+				 enum drbd_repl repl);
 void drbd_outdate_if_behind(struct drbd_device *dev);
 int drbd_got_uuids(struct drbd_peer_device *pd,
 		   const struct drbd_peer_uuids *uuids);

@@ -8,6 +8,7 @@
  * both nodes know; e.g. slots that are not sent must not be looked at.
  */
 
+#include <linux/minmax.h>
 #include <linux/string.h>
 
 #include "../meta/uuid_rules.h"
@@ -63,14 +64,12 @@ static const char *const rule_names[DRBD_RULES] = {
 
 const char *drbd_strategy_name(enum drbd_strategy strategy)
 {
-	if ((unsigned int)strategy >= DRBD_STRATEGIES)
-		return "unknown";
 	return strategy_names[strategy];
 }
 
 const char *drbd_rule_name(enum drbd_rule rule)
 {
-	return (unsigned int)rule < DRBD_RULES ? rule_names[rule] : "unknown";
+	return rule_names[rule];
 }
 
 bool drbd_strategy_is_source(enum drbd_strategy strategy)
@@ -485,7 +484,10 @@ void drbd_uuid_compare(const struct drbd_uuid_compare_input *c,
 		uuid_compare_histories(c, d);
 }
 
-/* No slot may be left with @uuid or one of the abandoned generations. */
+/*
+ * No slot may be left with @uuid or one of the abandoned generations. The peer
+ * may have got one of these without confirming it; we would seem to be newer.
+ */
 static void uuid_revert(struct drbd_uuids *ids,
 			const struct drbd_peer_uuids *view, u64 uuid)
 {
@@ -494,6 +496,7 @@ static void uuid_revert(struct drbd_uuids *ids,
 
 	for (n = 0; n < DRBD_NODES; n++) {
 		if (drbd_uuid_equal(ids->slots[n].uuid, uuid) ||
+		    drbd_uuid_equal(ids->slots[n].uuid, view->current_uuid) ||
 		    !drbd_peer_has_uuid(view, ids->slots[n].uuid))
 			drbd_uuid_set_slot(ids, n, 0, 0);
 	}
@@ -634,9 +637,8 @@ void drbd_uuid_disk_override(const struct drbd_uuid_compare_input *c,
 			     enum drbd_disk own, enum drbd_disk peer,
 			     struct drbd_uuid_decision *d)
 {
-	bool one_inconsistent =
-		(own == DRBD_D_INCONSISTENT && peer > DRBD_D_INCONSISTENT) ||
-		(peer == DRBD_D_INCONSISTENT && own > DRBD_D_INCONSISTENT);
+	bool one_inconsistent = own != peer &&
+				min(own, peer) == DRBD_D_INCONSISTENT;
 	bool weak_rule = d->rule == DRBD_RULE_RECONNECTED ||
 			 d->rule == DRBD_RULE_LOST_QUORUM ||
 			 d->rule == DRBD_RULE_BOTH_OFF;

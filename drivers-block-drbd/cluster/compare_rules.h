@@ -28,10 +28,10 @@ struct drbd_uuid_compare_input {
 	char wire_protocol;			/* 'A', 'B' or 'C' */
 	bool resolve_conflicts;	/* tie-breaker, set on exactly one end */
 	bool connecting;
-	bool sent;				/* @comm was sent to it */
+	bool sent;				/* @comm is valid */
 	u64 self;				/* see drbd_uuid_to_send() */
 	u64 flags;				/* as they would be sent now */
-	struct drbd_uuids_sent comm;
+	struct drbd_uuids_sent comm;		/* as last sent to the peer */
 	enum drbd_missed_end missed;
 };
 

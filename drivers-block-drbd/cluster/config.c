@@ -72,7 +72,7 @@ drbd_protocol_update_alloc(const struct drbd_net_conf *conf)
 	return NULL;
 }
 
-/* Both nodes have to use the same algorithms. */
+/* Switch to a new verify-alg or csums-alg, and make the peer do the same. */
 static void drbd_net_options_change_algs(struct drbd_connection *conn)
 {
 	struct drbd_peer_device *pd;
@@ -109,11 +109,10 @@ static void drbd_net_options_sample_link(struct drbd_connection *conn,
 	for (d = 0; d < s->ndev; d++) {
 		enum drbd_repl repl = drbd_state_pd(s, d, c)->old.repl;
 
-		link->verify |= repl == DRBD_R_VERIFY_S ||
-				repl == DRBD_R_VERIFY_T;
-		link->resync |= repl > DRBD_R_ESTABLISHED &&
-				repl != DRBD_R_VERIFY_S &&
-				repl != DRBD_R_VERIFY_T;
+		if (drbd_repl_is_verify(repl))
+			link->verify = true;
+		else if (repl > DRBD_R_ESTABLISHED)
+			link->resync = true;
 	}
 }
 
@@ -216,10 +215,13 @@ static bool drbd_net_conf_in_range(const struct drbd_net_conf *conf, char *text,
 	return true;
 }
 
+/*
+ * The new protocol may not suit on-congestion or fencing here. That is no
+ * error: the admin can only change the options of one node at a time.
+ */
 static int drbd_net_options_adopt_peer(struct drbd_connection *conn,
 				       const struct drbd_wire_protocol *w)
 {
-	const struct drbd_net_conf_context link = {};
 	char text[DRBD_OPTION_TEXT_SIZE];
 	struct drbd_net_conf *conf;
 	int rv = -ECONNREFUSED;
@@ -236,8 +238,8 @@ static int drbd_net_options_adopt_peer(struct drbd_connection *conn,
 	conf->two_primaries = w->two_primaries;
 	if (!drbd_net_conf_in_range(conf, text, sizeof(text))) {
 		drbd_err(conn, "P_PROTOCOL_UPDATE: %s\n", text);
-	} else if (drbd_net_conf_check(conf, NULL, &link) != DRBD_NO_ERROR) {
-		drbd_err(conn, "P_PROTOCOL_UPDATE conflicts with local options\n");
+	} else if (w->two_primaries && w->protocol != DRBD_PROTOCOL_C) {
+		drbd_err(conn, "P_PROTOCOL_UPDATE: two Primaries need protocol C\n");
 	} else {
 		spin_lock_irq(&conn->res->st.lock);
 		conn->conf = *conf;

@@ -20,15 +20,16 @@
 #include "../resync/resync.h"
 #include "../state/log.h"
 #include "cluster.h"
+#include "handshake_rules.h"
 
+/* Always a hard change: if it were refused, the receiver would be gone. */
 static enum drbd_rv drbd_conn_set_cstate(struct drbd_connection *conn,
-					 enum drbd_cstate cstate,
-					 unsigned int flags)
+					 enum drbd_cstate cstate)
 {
 	struct drbd_change chg;
 	int c;
 
-	drbd_change_begin(&chg, &conn->res->st, flags);
+	drbd_change_begin(&chg, &conn->res->st, DRBD_CHG_HARD);
 	chg.cause = cstate == DRBD_C_CONNECTING ? "connecting" : "disconnected";
 	c = drbd_states_conn(&conn->res->st, conn->node_id);
 	if (c < 0) {
@@ -62,6 +63,35 @@ static int drbd_conn_start_handshake(struct drbd_connection *conn)
 	if (!rv && conn->res->node_id < conn->node_id)
 		queue_delayed_work(drbd_wait_wq, &conn->connect_work, 0);
 	return rv;
+}
+
+/*
+ * Run the helpers for the @notices of a UUID comparison. A helper may outlast
+ * twopc-timeout, so further attempts to connect do not repeat it.
+ */
+void drbd_run_handshake_helpers(struct drbd_peer_device *pd,
+				unsigned int notices)
+{
+	struct drbd_connection *conn = pd->conn;
+	unsigned int attempt = READ_ONCE(conn->handshakes);
+	bool connecting = drbd_conn_cstate(conn) < DRBD_C_CONNECTED;
+	struct drbd_resource *res = conn->res;
+
+	if (connecting) {
+		notices &= ~pd->notified;
+		pd->notified |= notices;
+	}
+	if (notices & DRBD_HS_INITIAL_SPLIT_BRAIN)
+		drbd_helper(res, pd->dev, conn, "initial-split-brain");
+	if (notices & DRBD_HS_SPLIT_BRAIN)
+		drbd_helper(res, pd->dev, conn, "split-brain");
+	if (notices & DRBD_HS_PRI_LOST_AFTER_SB)
+		drbd_helper(res, pd->dev, conn, "pri-lost-after-sb");
+	if (notices & DRBD_HS_PRI_LOST)
+		drbd_helper(res, pd->dev, conn, "pri-lost");
+	/* The replies to attempts that have timed out would pass for new. */
+	if (connecting && notices && READ_ONCE(conn->handshakes) != attempt)
+		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
 }
 
 static int drbd_receive_one_packet(struct drbd_connection *conn)
@@ -211,48 +241,53 @@ static bool drbd_conn_finish_disconnect(struct drbd_connection *conn,
 	if (was_up)
 		drbd_helper(conn->res, NULL, conn, "disconnected");
 	if (again) {
-		rv = drbd_conn_set_cstate(conn, DRBD_C_UNCONNECTED,
-					  DRBD_CHG_HARD);
+		rv = drbd_conn_set_cstate(conn, DRBD_C_UNCONNECTED);
 		again = rv >= DRBD_SS_SUCCESS &&
 			drbd_conn_cstate(conn) == DRBD_C_UNCONNECTED;
 	}
 	drbd_reconcile_peer_lost(conn);
 	if (!again)
-		drbd_conn_set_cstate(conn, DRBD_C_STANDALONE, DRBD_CHG_HARD);
+		drbd_conn_set_cstate(conn, DRBD_C_STANDALONE);
 	return again;
+}
+
+/* Wait for connect-int. Returns false if the state has changed. */
+static bool drbd_conn_stays_connecting(struct drbd_connection *conn)
+{
+	return !wait_event_idle_timeout(conn->res->st.wait,
+					drbd_conn_cstate(conn) != DRBD_C_CONNECTING,
+					READ_ONCE(conn->conf.connect_int) * HZ);
 }
 
 /* Returns true if the transport is connected. */
 static bool drbd_conn_connect_transport(struct drbd_connection *conn)
 {
 	int rv = drbd_transport_connect(conn->transport);
-	unsigned int secs = READ_ONCE(conn->conf.connect_int);
+	enum drbd_cstate next = DRBD_C_NETWORK_FAILURE;
 
+	if (rv == -EADDRNOTAVAIL)
+		drbd_warn(conn, "Configured local address not found, retrying every %u sec, err=%d\n",
+			  READ_ONCE(conn->conf.connect_int), rv);
+	/* There is no notification for a new address, so poll. */
+	while (rv == -EADDRNOTAVAIL && drbd_conn_stays_connecting(conn))
+		rv = drbd_transport_connect(conn->transport);
 	switch (rv) {
 	case 0:
 		return true;
 	case -EAGAIN:
 	case -ENOMEM:
-		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
-		return false;
 	case -EADDRNOTAVAIL:
-		drbd_warn(conn, "own address not found, retrying every %u s\n",
-			  secs);
-		/* There is no notification for a new address, so poll. */
-		wait_event_idle_timeout(conn->res->st.wait,
-					drbd_conn_cstate(conn) != DRBD_C_CONNECTING,
-					secs * HZ);
-		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
-		return false;
+		break;
 	case -EDESTADDRREQ:
 		drbd_err(conn, "no path\n");
-		drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
-		return false;
+		next = DRBD_C_DISCONNECTING;
+		break;
 	default:
 		drbd_err(conn, "failed to connect: %d\n", rv);
-		drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
-		return false;
+		next = DRBD_C_DISCONNECTING;
 	}
+	drbd_conn_lost(conn, next);
+	return false;
 }
 
 /* Pause for 1 to 4 seconds, in case the peer drops every connection. */
@@ -269,6 +304,7 @@ static int drbd_receiver_thread(void *arg)
 	/* Writeback may be waiting for this thread, even while it connects. */
 	unsigned int noio = memalloc_noio_save();
 	struct drbd_connection *conn = arg;
+	struct drbd_peer_device *pd;
 	unsigned int failures = 0;
 	unsigned int connects;
 	bool was_up, left;
@@ -276,11 +312,13 @@ static int drbd_receiver_thread(void *arg)
 
 	WRITE_ONCE(conn->receiver_pid, task_pid_nr(current));
 	WRITE_ONCE(conn->handshakes, 0);
+	drbd_for_each_peer_device(conn, pd)
+		pd->notified = 0;
 	mutex_lock(&conn->res->conf);
 	drbd_cpus_apply(conn->res, current);
 	mutex_unlock(&conn->res->conf);
-	while (drbd_conn_set_cstate(conn, DRBD_C_CONNECTING,
-				    DRBD_CHG_LOCAL_ONLY) >= DRBD_SS_SUCCESS) {
+	while (drbd_conn_set_cstate(conn, DRBD_C_CONNECTING) >=
+	       DRBD_SS_SUCCESS) {
 		spin_lock_irq(&conn->res->st.lock);
 		drbd_transport_clear_abort(conn->transport);
 		connects = conn->connects;
@@ -327,7 +365,7 @@ int drbd_receiver_start(struct drbd_connection *conn)
 	task = kthread_create(drbd_receiver_thread, conn, "drbd_r_%s_%d",
 			      conn->res->name, conn->node_id);
 	if (IS_ERR(task)) {
-		drbd_conn_set_cstate(conn, DRBD_C_STANDALONE, DRBD_CHG_HARD);
+		drbd_conn_set_cstate(conn, DRBD_C_STANDALONE);
 		return PTR_ERR(task);
 	}
 	reinit_completion(&conn->receiver_done);

@@ -92,6 +92,8 @@ static int drbd_rx_sync_param(struct drbd_connection *conn,
 	const struct drbd_wire_sync_param *w = &p->body.sync_param;
 	int rv = 0;
 
+	scoped_guard(spinlock_irq, &conn->res->st.lock)
+		pd->reannounced = drbd_pd_repl(pd) != DRBD_R_OFF;
 	mutex_lock(&conn->res->conf);
 	strscpy(conn->algs.theirs, w->verify_alg);
 	if (drbd_resource_is_84(conn->res))
@@ -123,7 +125,7 @@ static int drbd_rx_sync_param_88(struct drbd_connection *conn,
 	return drbd_rx_sync_param(conn, pd, p);
 }
 
-/* Notify user space: whether we may be promoted can depend on them. */
+/* Notify user space: whether we may be promoted depends on the peer's UUIDs. */
 static int drbd_notify_uuids_received(struct drbd_peer_device *pd, int rv)
 {
 	if (rv == -EAGAIN)
@@ -276,7 +278,10 @@ static int drbd_rx_disconnect(struct drbd_connection *conn,
 static int drbd_rx_reply_84(struct drbd_connection *conn, u32 number,
 			    int volume, const union drbd_wire_body *body)
 {
-	drbd_cluster_reply_84(conn, body->retcode);
+	const struct drbd_twopc_msg none = {};
+
+	drbd_cluster_reply(conn, &none,
+			   body->retcode ?: DRBD_SS_CW_FAILED_BY_PEER);
 	return 0;
 }
 
@@ -286,7 +291,7 @@ static int drbd_rx_twopc_reply(struct drbd_connection *conn, u32 number,
 	struct drbd_twopc_msg msg;
 
 	drbd_twopc_from_wire(number, volume, false, body, &msg);
-	drbd_cluster_reply(conn, &msg);
+	drbd_cluster_reply(conn, &msg, 0);
 	return 0;
 }
 
@@ -420,6 +425,7 @@ static const struct drbd_net_ops net_ops = {
 
 static const struct drbd_meta_ops meta_ops = {
 	.abort_requests = drbd_req_abort,
+	.forget_acks = drbd_req_forget_peer,
 	.schedule_resync_request = drbd_resync_request_schedule,
 	.both_up_to_date = drbd_resync_both_up_to_date,
 };

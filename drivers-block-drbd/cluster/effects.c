@@ -20,12 +20,9 @@ static void drbd_state_refresh_peer(struct drbd_states *st,
 				    struct drbd_device *dev, unsigned int d,
 				    unsigned int c)
 {
-	struct drbd_resource *res = drbd_states_resource(st);
 	struct drbd_state_pd *sp = drbd_state_pd(&st->s, d, c);
 	int node = st->s.conn[c].node_id;
-	struct drbd_connection *conn = xa_load(&res->connections, node);
-	struct drbd_peer_device *pd =
-		conn ? xa_load(&conn->peer_devices, dev->volume) : NULL;
+	struct drbd_peer_device *pd = drbd_device_peer(dev, node);
 
 	sp->bitmap_uuid = dev->uuids.slots[node].uuid;
 	sp->oos_bits = drbd_volume_out_of_sync(dev, node);
@@ -52,6 +49,9 @@ static void drbd_state_refresh_inputs(struct drbd_states *st)
 				  DRBD_NO_DATA_SUSPEND_IO;
 	s->suspend_on_no_data = res->opts.on_no_data == DRBD_NO_DATA_SUSPEND_IO;
 	s->own_writes = !list_empty(&res->writes);
+	if (s->old.role != DRBD_ROLE_PRIMARY)
+		res->dagtag.promoted = res->dagtag.now;
+	s->unwritten = res->dagtag.promoted == res->dagtag.now;
 	s->peer_requests = false;
 	for (c = 0; c < s->nconn; c++) {
 		struct drbd_state_conn *sc = &s->conn[c];
@@ -79,6 +79,7 @@ static void drbd_state_refresh_inputs(struct drbd_states *st)
 		sd->writable = dev->writable;
 		/* In 8.4, a reader prevents a demotion just like a writer. */
 		sd->writable |= dev->openers && drbd_resource_is_84(dev->res);
+		sd->outdated = dev->outdated;
 		sd->unregistered = dev->unregistered;
 		sd->call_local_io_error =
 			dev->disk_conf.on_io_error == DRBD_IO_ERROR_CALL_HELPER;
@@ -87,6 +88,8 @@ static void drbd_state_refresh_inputs(struct drbd_states *st)
 		for (c = 0; c < s->nconn; c++)
 			drbd_state_refresh_peer(st, dev, d, c);
 		sd->idle = list_empty(&res->writes);
+		sd->unlogged_writes = sd->md_flags & DRBD_MDF_AL_DISABLED &&
+				      drbd_req_unfinished(dev);
 		drbd_volume_refresh_uuids(dev, d);
 	}
 }
@@ -121,11 +124,10 @@ static void drbd_state_compute_quorum(struct drbd_states *st, unsigned int d,
 	}
 	for (c = 0; c < st->s.nconn; c++) {
 		const struct drbd_state_pd *sp = drbd_state_pd(&st->s, d, c);
-		struct drbd_quorum_node *node = &nodes[st->s.conn[c].node_id];
-		struct drbd_connection *conn = xa_load(&res->connections,
-						       st->s.conn[c].node_id);
+		int id = st->s.conn[c].node_id;
+		struct drbd_quorum_node *node = &nodes[id];
 		struct drbd_peer_device *pd =
-			conn ? xa_load(&conn->peer_devices, sd->volume) : NULL;
+			dev ? drbd_device_peer(dev, id) : NULL;
 
 		node->configured = true;
 		node->repl = sp->new.repl;
@@ -133,9 +135,8 @@ static void drbd_state_compute_quorum(struct drbd_states *st, unsigned int d,
 		node->bitmap = sp->bitmap;
 		node->tiebreaker = !pd || pd->conf.peer_tiebreaker;
 		node->remote_read = st->s.conn[c].allow_remote_read;
-		node->doubted = dev && pd &&
-				!dev->uuids.slots[conn->node_id].uuid &&
-				dev->doubted & drbd_node_mask(conn->node_id);
+		node->doubted = pd && !dev->uuids.slots[id].uuid &&
+				dev->doubted & drbd_node_mask(id);
 		node->quorate = pd && pd->quorate;
 	}
 	drbd_quorum_count(&self, nodes, &counts);
@@ -283,16 +284,6 @@ static void drbd_state_effect_atomic(struct drbd_states *st,
 	}
 }
 
-static bool drbd_effect_peer_established(struct drbd_resource *res,
-					 const struct drbd_effect *e)
-{
-	struct drbd_state_pd *sp;
-
-	guard(spinlock_irq)(&res->st.lock);
-	sp = drbd_states_pd(&res->st, e->node_id, e->volume);
-	return sp && sp->old.repl >= DRBD_R_ESTABLISHED;
-}
-
 static void drbd_effect_clear_bitmap(struct drbd_peer_device *pd)
 {
 	struct drbd_handshake_result clear = { .bitmap.op = DRBD_BITMAP_KEEP };
@@ -306,7 +297,7 @@ static void drbd_effect_clear_bitmap(struct drbd_peer_device *pd)
 	if (!drbd_generation_lock(dev))
 		return;
 	spin_lock_irq(&st->lock);
-	sp = drbd_states_pd(st, pd->conn->node_id, dev->volume);
+	sp = drbd_pd_state(pd);
 	/* The peer may have missed a generation since the state change. */
 	clear.clear_slot = sp && sp->old.repl == DRBD_R_ESTABLISHED &&
 			   drbd_uuid_equal(pd->uuids.current_uuid,
@@ -320,6 +311,7 @@ static void drbd_effect_clear_bitmap(struct drbd_peer_device *pd)
 	mutex_unlock(&dev->generation);
 }
 
+/* Let the peer catch up with the exposed UUID; see DRBD_EXPOSED_RELABEL. */
 static void drbd_relabel_peer_generation(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
@@ -327,7 +319,7 @@ static void drbd_relabel_peer_generation(struct drbd_peer_device *pd)
 	bool armed;
 
 	spin_lock_irq(&st->lock);
-	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	sp = drbd_pd_state(pd);
 	armed = sp && sp->predecessor_armed;
 	if (armed) {
 		sp->predecessor_armed = false;
@@ -370,12 +362,11 @@ static void drbd_state_put_disk(struct drbd_device *dev)
 
 static bool drbd_new_uuid_due(struct drbd_device *dev)
 {
-	struct drbd_states *st = &dev->res->st;
-	int d;
+	const struct drbd_state_dev *sd;
 
-	guard(spinlock_irq)(&st->lock);
-	d = drbd_states_dev(st, dev->volume);
-	return d >= 0 && (st->s.dev[d].old.want_new_uuid || dev->generating);
+	guard(spinlock_irq)(&dev->res->st.lock);
+	sd = drbd_req_state(dev);
+	return sd && (sd->old.want_new_uuid || dev->generating);
 }
 
 /*
@@ -424,10 +415,10 @@ static bool drbd_attach_has_failed(struct drbd_peer_device *pd,
 }
 
 /*
- * A resync leaves bits for third nodes that rarely mark a difference. Rather
- * than make such a node Inconsistent, leave them to a recheck, which compares
- * the marked blocks, unless the peer is too old for that.
- * Not so after a resync from a crashed Primary: those bits are its last writes.
+ * A resync sets bits for third nodes, whose data rarely differs. Rather than
+ * make such a node a sync target, leave the bits to a recheck, which compares
+ * the marked blocks and needs protocol 120. Not so after a resync from a
+ * crashed Primary: those bits are its last writes.
  */
 static bool drbd_leave_bits_to_recheck(struct drbd_peer_device *pd,
 				       const struct drbd_state_vector *snap)
@@ -537,6 +528,8 @@ static void drbd_device_effect(struct drbd_device *dev,
 		break;
 	case DRBD_DO_PUT_DISK:
 		drbd_state_put_disk(dev);
+		/* A chain of resync-after ends at a device without a disk. */
+		drbd_resync_after_update(false);
 		break;
 	case DRBD_DO_WRITE_BITMAP:
 		drbd_write_bitmaps(dev->res);
@@ -632,11 +625,10 @@ static void drbd_state_effect_deferred(struct drbd_states *st,
 		conn = drbd_connection_find(res, node_id);
 	if (e->volume != DRBD_NO_VOLUME)
 		dev = drbd_device_find(res, e->volume);
-	if (conn && dev &&
-	    (e->kind == DRBD_DO_HELPER_PRI_ON_INCON ||
-	     drbd_effect_peer_established(res, e)))
+	if (conn && dev)
 		pd = drbd_peer_device_find(conn, e->volume);
-	if (pd)
+	if (pd && (e->kind == DRBD_DO_HELPER_PRI_ON_INCON ||
+		   drbd_peer_repl(pd) >= DRBD_R_ESTABLISHED))
 		drbd_peer_device_effect(pd, snap, e);
 	if (conn && e->volume == DRBD_NO_VOLUME)
 		drbd_connection_effect(conn, snap, e);

@@ -18,15 +18,12 @@
 #include "../io/io.h"
 #include "../io/route_rules.h"
 #include "../meta/meta.h"
-#include "../meta/uuid_rules.h"
 #include "../net/net.h"
 #include "../resync/exchange_rules.h"
 #include "../resync/resync.h"
 #include "../resync/resync_rules.h"
 #include "../state/log.h"
-#include "../state/vector_rules.h"
 #include "cluster.h"
-#include "handshake_rules.h"
 
 static void drbd_handshake_reset_volume(struct drbd_peer_device *pd)
 {
@@ -120,6 +117,25 @@ int drbd_send_volume(struct drbd_peer_device *pd)
 	       drbd_send_current_state(pd);
 }
 
+/*
+ * A peer that has just created the volume has ignored our earlier packets. We
+ * need not have learned that it deleted the volume before, so @repl can be
+ * Established. @last and @now are from its previous and its current P_STATE.
+ * If both are Off, P_SYNC_PARAM hints that it was created once more.
+ */
+void drbd_answer_new_volume(struct drbd_peer_device *pd, enum drbd_repl repl,
+			    u8 last, u8 now)
+{
+	bool answered = repl != DRBD_R_OFF && last <= DRBD_R_OFF &&
+			!pd->reannounced;
+
+	pd->reannounced = false;
+	if (now != DRBD_R_OFF || answered)
+		return;
+	drbd_seq_reset(pd);
+	drbd_send_volume(pd);
+}
+
 /* Send our side of the handshake. A send error tears down the connection. */
 void drbd_handshake_send(struct drbd_connection *conn)
 {
@@ -138,10 +154,11 @@ void drbd_handshake_send(struct drbd_connection *conn)
 }
 
 /*
- * Was the disk outdated in favor of nodes that then wrote nothing? It was if an
- * UpToDate peer turns out to be of an older generation, and no disk is missing.
- * The resync would otherwise leave every disk Outdated. A disk that was never
- * seen proves nothing: it may have replaced the one with the newer data.
+ * Does our Outdated disk have the newest data after all? It does if it becomes
+ * the sync source of an UpToDate peer of an older generation, and all other
+ * disks are connected. The resync would otherwise leave every disk Outdated. A
+ * peer without DRBD_MDF_PEER_DEVICE_SEEN proves nothing: its disk may have
+ * replaced the one with the newer data.
  */
 static bool drbd_outdated_in_vain(struct drbd_peer_device *pd, unsigned int d)
 {
@@ -216,20 +233,23 @@ static void drbd_connect_propose(struct drbd_connection *conn, bool apply)
 	}
 }
 
-/* The peer may have brought absent nodes up to date while we were apart. */
+/* The peer may have resynced absent nodes that our quorum takes as Outdated. */
 static void drbd_doubt_absent_nodes(struct drbd_peer_device *pd)
 {
 	const struct drbd_state_pd *sp = drbd_pd_state(pd);
 
 	if (!sp || !sp->bitmap || sp->old.disk != DRBD_D_UNKNOWN)
 		return;
+	/* They may have this generation, so a write must start a new one. */
 	pd->dev->uuids.attached = pd->dev->uuids.current_uuid;
 	pd->dev->doubted = ~0ULL;
 }
 
-/* drbd_connect_propose() plus the side effects of really committing it. */
+/* Propose Connected with the handshake results, in the change that commits. */
 void drbd_connect_commit(struct drbd_connection *conn)
 {
+	struct drbd_states *st = &conn->res->st;
+	int c = drbd_states_conn(st, conn->node_id);
 	struct drbd_connection *other;
 	struct drbd_peer_device *pd;
 	unsigned long i;
@@ -239,9 +259,12 @@ void drbd_connect_commit(struct drbd_connection *conn)
 	drbd_connect_propose(conn, true);
 	conn->connects++;
 	WRITE_ONCE(conn->handshakes, 0);
-	clear_bit(DRBD_CONN_DISCARD_MY_DATA, &conn->flags);
+	/* If the connection has failed meanwhile, the next one needs it. */
+	if (c >= 0 && st->s.conn[c].old.cstate == DRBD_C_CONNECTING)
+		clear_bit(DRBD_CONN_DISCARD_MY_DATA, &conn->flags);
 	clear_bit(DRBD_CONN_TENTATIVE, &conn->flags);
 	xa_for_each(&conn->peer_devices, i, pd) {
+		pd->notified = 0;
 		pd->detect_due = pd->hs_state && !drbd_conn_is_84(conn);
 		drbd_doubt_absent_nodes(pd);
 	}
@@ -261,10 +284,9 @@ void drbd_handshake_arm_compare(struct drbd_connection *conn)
 		pd->consider_resync = true;
 }
 
-/* Note the peers whose attach, in the proposed state, calls for new UUIDs. */
+/* Mark the peers that begin an attach: they must be sent our UUIDs again. */
 void drbd_handshake_note_attaches(struct drbd_resource *res)
 {
-	struct drbd_states *st = &res->st;
 	struct drbd_connection *conn;
 	struct drbd_peer_device *pd;
 	unsigned long node, volume;
@@ -273,8 +295,7 @@ void drbd_handshake_note_attaches(struct drbd_resource *res)
 
 	xa_for_each(&res->connections, node, conn) {
 		xa_for_each(&conn->peer_devices, volume, pd) {
-			const struct drbd_state_pd *sp =
-				drbd_states_pd(st, node, volume);
+			const struct drbd_state_pd *sp = drbd_pd_state(pd);
 
 			/* For a local attach, drbd_got_state() waits. */
 			if (sp && sp->new.disk == DRBD_D_NEGOTIATING &&
@@ -365,9 +386,8 @@ static void drbd_connect_blocked_by_readers(struct drbd_resource *res)
 
 /*
  * All nodes of a cluster may want to connect at once, but only one transaction
- * can run at a time, and two that meet may both fail. So each attempt is put
- * off at random, the longer the more of them there are likely to be, and the
- * more often it has failed.
+ * can run at a time, and two that collide may both fail. So add a random delay
+ * to @ms, which grows with the number of connections and of failed attempts.
  */
 static void drbd_connect_later(struct drbd_connection *conn, unsigned int ms)
 {
@@ -410,8 +430,6 @@ static void drbd_connect_handle_result(struct drbd_connection *conn,
 	if (rv == DRBD_SS_PRIMARY_READER)
 		drbd_connect_blocked_by_readers(res);
 	switch (next.step) {
-	case DRBD_TWOPC_CONNECTED:
-		break;
 	case DRBD_TWOPC_CONNECT_AGAIN:
 		drbd_connect_later(conn, max(next.delay_ms, min_ms));
 		break;
@@ -439,36 +457,34 @@ void drbd_connect_work(struct work_struct *work)
 		.req.attempt = READ_ONCE(conn->handshakes),
 		.cause = "connected",
 	};
-	enum drbd_rv rv;
-	bool connecting;
+	enum drbd_rv rv = DRBD_SS_SUCCESS;
 
 	if (drbd_conn_is_84(conn)) {
 		drbd_84_check_attach(conn);
 		return;
 	}
-	/* Those that waited for a transaction would all start when it ends. */
+	/* Don't block: all waiters would start at once, and collide. */
 	if (drbd_twopc_in_progress(res) || down_trylock(&res->change)) {
 		drbd_connect_later(conn, CONNECT_SLOT_MS);
 		return;
 	}
-	connecting = drbd_conn_cstate(conn) == DRBD_C_CONNECTING;
-	rv = connecting ? drbd_change_cluster(res, &own) : DRBD_SS_SUCCESS;
+	if (drbd_conn_cstate(conn) == DRBD_C_CONNECTING)
+		rv = drbd_change_cluster(res, &own);
 	up(&res->change);
-	if (connecting)
+	if (rv < DRBD_SS_SUCCESS)
 		drbd_connect_handle_result(conn, rv, own.ms);
 }
 
-/* Add the UUIDs last received from disconnected peers. */
+/* Add to @env the UUIDs that were last received from disconnected peers. */
 static void drbd_add_last_peer_uuids(struct drbd_device *dev,
 				     struct drbd_uuid_env *env)
 {
 	struct drbd_peer_device *pd;
-	struct drbd_connection *conn;
-	unsigned long node;
+	int node;
 
 	lockdep_assert_held(&dev->res->st.lock);
-	xa_for_each(&dev->res->connections, node, conn) {
-		pd = xa_load(&conn->peer_devices, dev->volume);
+	for (node = 0; node < DRBD_NODES; node++) {
+		pd = drbd_device_peer(dev, node);
 		if (pd)
 			env->peer[node].uuids = &pd->uuids;
 	}
@@ -562,8 +578,6 @@ static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 static void drbd_handshake_handle_notices(struct drbd_peer_device *pd,
 					  unsigned int notices)
 {
-	struct drbd_resource *res = pd->dev->res;
-
 	if (notices & DRBD_HS_BAD_POLICY)
 		drbd_err(pd, "after-sb policy is invalid for these roles\n");
 	if (notices & DRBD_HS_REVERTING)
@@ -580,14 +594,7 @@ static void drbd_handshake_handle_notices(struct drbd_peer_device *pd,
 		drbd_warn(pd, "an absent node has newer data; not making up a quorum\n");
 	if (notices & DRBD_HS_SPLIT_BRAIN)
 		drbd_err(pd, "split brain, not resolved: disconnecting\n");
-	if (notices & DRBD_HS_INITIAL_SPLIT_BRAIN)
-		drbd_helper(res, pd->dev, pd->conn, "initial-split-brain");
-	if (notices & DRBD_HS_SPLIT_BRAIN)
-		drbd_helper(res, pd->dev, pd->conn, "split-brain");
-	if (notices & DRBD_HS_PRI_LOST_AFTER_SB)
-		drbd_helper(res, pd->dev, pd->conn, "pri-lost-after-sb");
-	if (notices & DRBD_HS_PRI_LOST)
-		drbd_helper(res, pd->dev, pd->conn, "pri-lost");
+	drbd_run_handshake_helpers(pd, notices);
 }
 
 static void drbd_log_uuid_decision(struct drbd_peer_device *pd,
@@ -615,7 +622,7 @@ void drbd_handshake_compare(struct drbd_peer_device *pd, bool attach,
 	struct drbd_device *dev = pd->dev;
 	unsigned int notices = 0;
 	struct drbd_handshake *h;
-	enum drbd_rv rv;
+	bool demoted;
 	u64 exposed;
 
 	h = kmalloc_obj(*h, GFP_NOIO | __GFP_NOFAIL);
@@ -632,8 +639,8 @@ void drbd_handshake_compare(struct drbd_peer_device *pd, bool attach,
 	if (r->outcome == DRBD_OUTCOME_DEMOTE) {
 		notices = r->notices;
 		spin_unlock_irq(&dev->res->st.lock);
-		rv = h->dry_run ? DRBD_SS_SUCCESS :
-				  drbd_demote_local(dev->res, false);
+		demoted = h->dry_run ||
+			  drbd_demote_local(dev->res, false) >= DRBD_SS_SUCCESS;
 		spin_lock_irq(&dev->res->st.lock);
 		/* A dry run only pretends to demote. */
 		if (h->dry_run)
@@ -641,8 +648,8 @@ void drbd_handshake_compare(struct drbd_peer_device *pd, bool attach,
 		else
 			drbd_handshake_init_compare(pd, h);
 		h->attach = attach;
-		h->demotion = rv >= DRBD_SS_SUCCESS ? DRBD_DEMOTION_DONE :
-						      DRBD_DEMOTION_FAILED;
+		h->demotion = demoted ? DRBD_DEMOTION_DONE :
+					DRBD_DEMOTION_FAILED;
 		drbd_uuid_handshake(h, r);
 	}
 	exposed = dev->uuids.exposed;
@@ -670,8 +677,7 @@ bool drbd_handshake_refuses_attach(struct drbd_peer_device *pd)
 	struct drbd_handshake_result r;
 
 	guard(spinlock_irq)(&pd->dev->res->st.lock);
-	if (!drbd_states_pd(&pd->dev->res->st, pd->conn->node_id,
-			    pd->dev->volume))
+	if (!drbd_pd_state(pd))
 		return false;
 	drbd_handshake_init_compare(pd, h);
 	h->attach = true;
@@ -696,8 +702,8 @@ enum drbd_strategy drbd_handshake_strategy(struct drbd_peer_device *pd,
 }
 
 /*
- * Go back to the peer's generation if ours was started in vain: no write has
- * completed in it, and it was sent to no other disk.
+ * Diskless: revert the exposed UUID to the peer's current UUID if no write has
+ * completed since we rotated it, and no disk has it. Returns true if reverted.
  */
 bool drbd_exposed_revert(struct drbd_peer_device *pd, struct drbd_uuid_env *env)
 {
@@ -727,8 +733,7 @@ bool drbd_exposed_revert(struct drbd_peer_device *pd, struct drbd_uuid_env *env)
 					     &dev->exposed, env->role))
 			uuid = peer->uuids->current_uuid;
 	}
-	drbd_uuid_set_exposed(&dev->uuids, uuid, env->role);
-	dev->exposed.unconfirmed = false;
+	drbd_diskless_revert(&dev->uuids, &dev->exposed, uuid, env->role);
 	return true;
 }
 
@@ -741,10 +746,7 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 {
 	struct drbd_device *dev = pd->dev;
 	struct drbd_states *st = &dev->res->st;
-	const struct drbd_diskless_opts opts = {
-		.intentional = dev->conf.intentional_diskless,
-		.io_error = dev->res->opts.on_no_quorum == DRBD_NO_DATA_IO_ERROR,
-	};
+	bool io_error = dev->res->opts.on_no_quorum == DRBD_NO_DATA_IO_ERROR;
 	enum drbd_exposed_result result;
 	bool can_replay, reverted, relabel = false;
 	struct drbd_uuid_env env;
@@ -759,7 +761,7 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 	can_replay = drbd_state_suspended(&st->s, DRBD_OLD) &&
 		     drbd_req_can_replay(dev, pd->conn->node_id);
 	result = drbd_diskless_compare(&dev->uuids, &env, pd->conn->node_id,
-				       &dev->exposed, &opts, can_replay);
+				       &dev->exposed, io_error, can_replay);
 	reverted = (result == DRBD_EXPOSED_OUTDATED ||
 		    result == DRBD_EXPOSED_DISCONNECT) &&
 		   drbd_exposed_revert(pd, &env);
@@ -778,14 +780,14 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 		pd->hs_disk = DRBD_D_OUTDATED;
 		if (env.role == DRBD_ROLE_PRIMARY &&
 		    !drbd_diskless_peer_behind(&dev->uuids, &pd->uuids,
-					       &dev->exposed, opts.io_error))
+					       &dev->exposed, io_error))
 			pd->hs_disk = DRBD_D_CONSISTENT;
 		break;
 	case DRBD_EXPOSED_RELABEL:
 		relabel = true;
 		break;
 	case DRBD_EXPOSED_DISCONNECT:
-		/* A disconnected peer may have known it as an older UUID. */
+		/* The UUIDs of other peers may show that it is merely older. */
 		drbd_add_last_peer_uuids(dev, &env);
 		if (drbd_diskless_newer_peers(&dev->uuids, &env,
 					      pd->conn->node_id)) {
@@ -803,6 +805,7 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 	return relabel;
 }
 
+/* Will connecting to this diskless peer outdate our disk? */
 static noinline_for_stack bool
 drbd_outdated_by_peer(struct drbd_peer_device *pd)
 {
@@ -818,16 +821,18 @@ drbd_outdated_by_peer(struct drbd_peer_device *pd)
 					     pd->told_disk, pd->hs_outdate);
 }
 
-/* Returns false if this contradicts the UUIDs we already sent. */
+/*
+ * Record the result of drbd_compare_exposed() for DRBD_DO_RELABEL_PREDECESSOR.
+ * Returns false if it contradicts the UUID that we have already sent.
+ */
 static bool drbd_handshake_arm_relabel(struct drbd_peer_device *pd,
 				       bool relabel)
 {
-	struct drbd_states *st = &pd->dev->res->st;
 	int node = pd->conn->node_id;
 	struct drbd_state_pd *sp;
 
-	guard(spinlock_irq)(&st->lock);
-	sp = drbd_states_pd(st, node, pd->dev->volume);
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	sp = drbd_pd_state(pd);
 	if (sp)
 		sp->predecessor_armed = relabel;
 	return drbd_diskless_check_sent(&pd->dev->exposed, node, relabel,
@@ -923,7 +928,7 @@ static bool drbd_handshake_force_secondary(struct drbd_peer_device *pd,
 /*
  * Only unacknowledged writes are resent after a suspension. A peer that has
  * rebooted may have lost the others with its cache, and needs a resync instead.
- * Returns true if the connection must be made anew for that.
+ * Returns true if that takes a reconnect.
  */
 static bool drbd_handshake_peer_rebooted(struct drbd_peer_device *pd)
 {
@@ -969,9 +974,10 @@ static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 		.outcome = DRBD_OUTCOME_CONNECT,
 		.repl = DRBD_R_ESTABLISHED,
 	};
-	enum drbd_disk disk = DRBD_D_DISKLESS;
+	const struct drbd_state_dev *sd;
+	enum drbd_disk disk;
 	bool relabel = false;
-	int d, err;
+	int err;
 
 	/* A diskless 8.4 peer sends no UUIDs. */
 	if (drbd_conn_is_84(conn) && state->disk < DRBD_D_NEGOTIATING)
@@ -982,9 +988,8 @@ static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 	if (err)
 		return err;
 	spin_lock_irq(&res->st.lock);
-	d = drbd_states_dev(&res->st, pd->dev->volume);
-	if (d >= 0)
-		disk = res->st.s.dev[d].old.disk;
+	sd = drbd_req_state(pd->dev);
+	disk = sd ? sd->old.disk : DRBD_D_DISKLESS;
 	pd->state = *state;
 	pd->last_conn = state->conn;
 	pd->hs_disk = state->disk;
@@ -1043,7 +1048,10 @@ static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 	return 0;
 }
 
-/* Derive the replication state from a P_STATE received while Connected. */
+/*
+ * Derive the replication state from a P_STATE received while Connected. If the
+ * UUIDs are compared, @neg is set to the result for a Negotiating local disk.
+ */
 static enum drbd_repl
 drbd_repl_from_peer_state(struct drbd_peer_device *pd, enum drbd_disk disk,
 			  enum drbd_repl repl,
@@ -1059,7 +1067,6 @@ drbd_repl_from_peer_state(struct drbd_peer_device *pd, enum drbd_disk disk,
 		       pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY;
 	struct drbd_handshake_result r;
 
-	*neg = DRBD_NEG_PENDING;
 	if (disk < DRBD_D_NEGOTIATING || state->disk < DRBD_D_NEGOTIATING ||
 	    !pd->uuids_valid)
 		return repl;
@@ -1086,32 +1093,26 @@ drbd_repl_from_peer_state(struct drbd_peer_device *pd, enum drbd_disk disk,
 	return r.repl;
 }
 
-static bool peer_was_sync_target(u8 conn)
-{
-	return conn == DRBD_R_STARTING_SYNC_T || conn == DRBD_R_WF_BITMAP_T ||
-	       conn == DRBD_R_SYNC_TARGET || conn == DRBD_R_PAUSED_SYNC_T;
-}
-
 /* The peer's disk state, corrected if it predates a resync's start or end. */
 static enum drbd_disk
-drbd_effective_peer_disk(const struct drbd_peer_device *pd,
-			 const struct drbd_state_pd *sp,
+drbd_effective_peer_disk(const struct drbd_peer_device *pd, int d, int c,
 			 const struct drbd_wire_state *state, u8 before)
 {
 	enum drbd_disk disk =
 		drbd_uuid_negotiated_disk(state->disk, pd->uuids.flags);
-	struct drbd_states *st = &pd->dev->res->st;
+	const struct drbd_state_vector *s = &pd->dev->res->st.s;
+	const struct drbd_state_pd *sp = drbd_state_pd(s, d, c);
+	bool was_target = before == DRBD_R_STARTING_SYNC_T ||
+			  before == DRBD_R_WF_BITMAP_T ||
+			  drbd_repl_is_target(before);
 
-	if (peer_was_sync_target(before) && sp->old.repl > DRBD_R_ESTABLISHED &&
+	if (was_target && sp->old.repl > DRBD_R_ESTABLISHED &&
 	    (sp->old.disk == DRBD_D_INCONSISTENT ||
 	     sp->old.disk == DRBD_D_CONSISTENT) &&
 	    state->conn > DRBD_R_ESTABLISHED &&
 	    state->conn < DRBD_R_SYNC_SOURCE)
 		return DRBD_D_INCONSISTENT;
-	if (drbd_state_report_is_stale(&st->s,
-				       drbd_states_dev(st, pd->dev->volume),
-				       drbd_states_conn(st, pd->conn->node_id),
-				       before, state->conn, disk))
+	if (drbd_state_report_is_stale(s, d, c, before, state->conn, disk))
 		return DRBD_D_UP_TO_DATE;
 	return disk;
 }
@@ -1129,17 +1130,6 @@ static bool drbd_outdated_by_primary(const struct drbd_peer_device *pd)
 	       drbd_uuid_is_behind(&pd->dev->uuids, pd->uuids.current_uuid);
 }
 
-/* Has a peer attached a disk that lacks writes of this diskless Primary? */
-static bool drbd_peer_attached_stale(const struct drbd_state_vector *s,
-				     unsigned int d,
-				     const struct drbd_state_pd *sp)
-{
-	return s->old.role == DRBD_ROLE_PRIMARY &&
-	       s->dev[d].old.disk == DRBD_D_DISKLESS && sp->lags &&
-	       sp->old.disk == DRBD_D_DISKLESS &&
-	       sp->new.disk == DRBD_D_CONSISTENT;
-}
-
 static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 					const struct drbd_wire_state *state)
 {
@@ -1154,20 +1144,19 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 	enum drbd_rv rv;
 	int c, d, err;
 	s8 neg = DRBD_NEG_PENDING;
-	bool follows;
-	bool stale;
+	bool leaves_behind;
+	bool missed, stale;
 
 	spin_lock_irq(&st->lock);
-	sp = drbd_states_pd(st, conn->node_id, pd->dev->volume);
-	d = drbd_states_dev(st, pd->dev->volume);
+	sp = drbd_pd_state(pd);
 	if (!sp) {
 		spin_unlock_irq(&st->lock);
 		return 0;
 	}
-	own = st->s.dev[d].old.disk;
+	own = drbd_req_state(pd->dev)->old.disk;
 	before = sp->old.repl;
-	follows = drbd_behind_transition(before, state->conn) ==
-		  DRBD_BEHIND_LEAVE;
+	leaves_behind = drbd_behind_transition(before, state->conn) ==
+			DRBD_BEHIND_LEAVE;
 	repl = sp->old.repl == DRBD_R_OFF ? DRBD_R_ESTABLISHED : sp->old.repl;
 	/* A diskless node's quorum depends on this, which is not in st->s. */
 	if (own < DRBD_D_NEGOTIATING && pd->quorate != state->quorum)
@@ -1175,21 +1164,20 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 	pd->state = *state;
 	pd->quorate = state->quorum;
 	pd->last_conn = state->conn;
-	/* See drbd_target_unaware(). */
+	/* Requests may wait for this P_STATE; see drbd_target_unaware(). */
 	pd->dev->io.valid = false;
 	drbd_req_kick_waiting(pd->dev);
+	missed = drbd_new_volume_missed_peer(pd, before);
 	spin_unlock_irq(&st->lock);
-	if (drbd_resync_both_are_source(before, state->conn)) {
-		drbd_warn(pd, "both nodes are sync source; reconnecting\n");
+	if (missed || drbd_resync_both_are_source(before, state->conn)) {
+		drbd_warn(pd, "no agreement on a resync; reconnecting\n");
 		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
 		return 0;
 	}
 	if (own >= DRBD_D_INCONSISTENT &&
 	    drbd_resync_peer_reports_end(pd, last, state, &err))
 		return err;
-	/* The peer just created the volume, and ignored our earlier packets. */
-	if (before == DRBD_R_OFF && state->conn == DRBD_C_CONNECTED)
-		drbd_send_volume(pd);
+	drbd_answer_new_volume(pd, before, last, state->conn);
 	if (state->conn == DRBD_R_AHEAD)
 		repl = DRBD_R_BEHIND;
 	else
@@ -1204,20 +1192,25 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 		return 0;
 	}
 	sp = drbd_state_pd(&st->s, d, c);
-	disk = drbd_effective_peer_disk(pd, sp, state, last);
+	if (drbd_new_volume_missed_peer(pd, before)) {
+		drbd_change_cancel(&chg);
+		return -EAGAIN;
+	}
+	disk = drbd_effective_peer_disk(pd, d, c, state, last);
 	/* This report may have crossed the UUIDs that skip the initial sync. */
 	if (last_disk == DRBD_D_INCONSISTENT && disk == last_disk &&
 	    sp->old.disk == DRBD_D_UP_TO_DATE)
 		sp->old.replication_early = true;
 	/* The resync after Behind does not preserve write order. */
-	if (follows && st->s.dev[d].new.disk > DRBD_D_INCONSISTENT)
+	if (leaves_behind && st->s.dev[d].new.disk > DRBD_D_INCONSISTENT)
 		st->s.dev[d].new.disk = DRBD_D_INCONSISTENT;
 	if (st->s.dev[d].new.disk == DRBD_D_CONSISTENT &&
 	    drbd_outdated_by_primary(pd)) {
 		st->s.dev[d].new.disk = DRBD_D_OUTDATED;
 		chg.flags |= DRBD_CHG_HARD;
 	}
-	if (st->s.dev[d].old.disk == DRBD_D_NEGOTIATING) {
+	if (st->s.dev[d].old.disk == DRBD_D_NEGOTIATING &&
+	    before != DRBD_R_OFF) {
 		if (neg != DRBD_NEG_PENDING)
 			sp->new.neg = neg;
 		chg.flags |= DRBD_CHG_FORCE_RECALC;
@@ -1228,7 +1221,11 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 	st->s.conn[c].new.peer_role = state->role;
 	if (state->disk != DRBD_D_NEGOTIATING)
 		sp->new.disk = disk;
-	stale = drbd_peer_attached_stale(&st->s, d, sp);
+	/* Has it attached a disk that lacks writes of this diskless Primary? */
+	stale = st->s.old.role == DRBD_ROLE_PRIMARY &&
+		st->s.dev[d].old.disk == DRBD_D_DISKLESS && sp->lags &&
+		sp->old.disk == DRBD_D_DISKLESS &&
+		sp->new.disk == DRBD_D_CONSISTENT;
 	if (stale)
 		sp->new.disk = DRBD_D_OUTDATED;
 	sp->new.resync_susp_peer = state->aftr_isp || state->user_isp;
@@ -1249,8 +1246,9 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 		drbd_abort_weak_resyncs(pd->dev, 0);
 	else if (own == DRBD_D_DISKLESS && last_disk < disk && pd->uuids_valid)
 		drbd_uuids_reevaluate_state(pd, false);
+	drbd_reconnect_if_attached_outdated(pd, last_disk, disk);
 	drbd_md_sync(pd->dev);
-	if (follows) {
+	if (leaves_behind) {
 		spin_lock_irq(&st->lock);
 		drbd_resync_start_direct(pd, true, 0);
 		spin_unlock_irq(&st->lock);
@@ -1298,9 +1296,11 @@ int drbd_got_state(struct drbd_peer_device *pd,
 	/* The volume may have been deleted since the packet was dispatched. */
 	if (c >= 0 && drbd_states_dev(st, pd->dev->volume) >= 0) {
 		cstate = st->s.conn[c].old.cstate;
-		bitmap = drbd_states_pd(st, conn->node_id,
-					pd->dev->volume)->bitmap;
+		bitmap = drbd_pd_state(pd)->bitmap;
 	}
+	/* A Primary's UUID may be unused; if not, it outdates us itself. */
+	if (state->role == DRBD_ROLE_PRIMARY)
+		pd->ahead_of = 0;
 	spin_unlock_irq(&st->lock);
 	if (cstate < DRBD_C_CONNECTING)
 		return 0;
@@ -1325,6 +1325,7 @@ int drbd_got_state(struct drbd_peer_device *pd,
 	       drbd_receive_state_connected(pd, state);
 }
 
+/* Did the peer send its UUIDs before it learned of a new current UUID? */
 static noinline_for_stack bool drbd_uuids_crossed(struct drbd_peer_device *pd)
 {
 	const struct drbd_uuids *ids = &pd->dev->uuids;
@@ -1377,8 +1378,9 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 	h->peer_role = st->s.conn[c].old.peer_role;
 	drbd_uuid_compare_now(h, kind, &r);
 	/*
-	 * The peer would wait for our bitmap, or ask, forever. A handshake
-	 * reports a split brain, unless it is put off because of a Primary.
+	 * Without a result, the peer would wait for our bitmap or repeat its
+	 * request forever. Reconnect, so that the handshake reports the split
+	 * brain, unless a Primary would only make that retry.
 	 */
 	if (kind == DRBD_COMPARE_REQUESTED &&
 	    (pd->last_conn == DRBD_R_WF_BITMAP_T ||
@@ -1421,7 +1423,7 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "compare-uuids";
 	d = drbd_states_dev(st, dev->volume);
-	sp = drbd_states_pd(st, pd->conn->node_id, dev->volume);
+	sp = drbd_pd_state(pd);
 	/* Don't undo fencing: the peer may be fenced too by now. */
 	if (sp && r.take_disk && !dev->outdated &&
 	    !drbd_state_misses_primary(&st->s, d))
@@ -1447,7 +1449,8 @@ void drbd_find_sync_source(struct drbd_device *dev)
 	struct drbd_peer_device *pd, *from = NULL;
 	struct drbd_uuid_decision with;
 	struct drbd_uuid_env env;
-	bool follow;
+	enum drbd_repl repl;
+	bool may_upgrade;
 	int d, n;
 
 	spin_lock_irq(&st->lock);
@@ -1473,16 +1476,16 @@ void drbd_find_sync_source(struct drbd_device *dev)
 	d = drbd_states_dev(st, dev->volume);
 	if (d >= 0)
 		st->s.dev[d].old.try_resync_from = DRBD_NO_NODE;
-	follow = drbd_uuid_may_upgrade_disk(&dev->uuids, &env);
+	may_upgrade = drbd_uuid_may_upgrade_disk(&dev->uuids, &env);
 	spin_unlock_irq(&st->lock);
 	if (!from)
 		return;
-	if (best == DRBD_NO_SYNC && follow) {
+	repl = env.peer[from->conn->node_id].repl;
+	if (best == DRBD_NO_SYNC && may_upgrade) {
 		drbd_set_disk_state(dev, DRBD_D_UP_TO_DATE, DRBD_CHG_LOCAL_ONLY,
 				    "compare-uuids", NULL);
-	} else if (best != DRBD_NO_SYNC &&
-		   env.peer[from->conn->node_id].repl != DRBD_R_WF_BITMAP_T &&
-		   (!drbd_repl_is_target(env.peer[from->conn->node_id].repl) ||
+	} else if (best != DRBD_NO_SYNC && repl != DRBD_R_WF_BITMAP_T &&
+		   (!drbd_repl_is_target(repl) ||
 		    READ_ONCE(from->resync.unstable))) {
 		drbd_send_uuids(from, DRBD_UUID_FLAG_RESYNC |
 					      DRBD_UUID_FLAG_DISKLESS_PRIMARY);

@@ -111,11 +111,10 @@ int drbd_84_start_handshake(struct drbd_connection *conn)
 void drbd_84_adopt_rates(struct drbd_peer_device *pd,
 			 const struct drbd_wire_sync_param *param)
 {
-	struct drbd_states *st = &pd->dev->res->st;
 	const struct drbd_state_pd *sp;
 
-	guard(spinlock_irq)(&st->lock);
-	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	sp = drbd_pd_state(pd);
 	if (!sp || sp->old.repl == DRBD_R_OFF)
 		return;
 	pd->conf.resync_rate = param->resync_rate;
@@ -137,15 +136,12 @@ struct drbd_84_states {
 static struct drbd_84_states drbd_84_read_states(struct drbd_peer_device *pd)
 {
 	struct drbd_84_states now = { .repl = DRBD_R_OFF };
-	struct drbd_states *st = &pd->dev->res->st;
 	const struct drbd_state_pd *sp;
 
-	guard(spinlock_irq)(&st->lock);
-	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	sp = drbd_pd_state(pd);
 	if (sp) {
-		int d = drbd_states_dev(st, pd->dev->volume);
-
-		now.disk = st->s.dev[d].old.disk;
+		now.disk = drbd_req_state(pd->dev)->old.disk;
 		now.peer_disk = sp->old.disk;
 		now.repl = sp->old.repl;
 	}
@@ -155,13 +151,12 @@ static struct drbd_84_states drbd_84_read_states(struct drbd_peer_device *pd)
 /* Holds back new writes until the result is known, and replies to the peer. */
 static void drbd_84_peer_attaches(struct drbd_peer_device *pd)
 {
-	struct drbd_states *st = &pd->dev->res->st;
 	struct drbd_state_pd *sp;
 	struct drbd_change chg;
 
-	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
+	drbd_change_begin(&chg, &pd->dev->res->st, DRBD_CHG_HARD);
 	chg.cause = "peer-state";
-	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	sp = drbd_pd_state(pd);
 	if (sp && sp->old.repl == DRBD_R_ESTABLISHED)
 		sp->new.disk = DRBD_D_NEGOTIATING;
 	drbd_change_end(&chg);
@@ -220,8 +215,7 @@ static enum drbd_node_role drbd_84_peer_role(struct drbd_connection *conn)
 	unsigned long volume;
 
 	xa_for_each(&conn->peer_devices, volume, pd) {
-		const struct drbd_state_pd *sp =
-			drbd_states_pd(&conn->res->st, conn->node_id, volume);
+		const struct drbd_state_pd *sp = drbd_pd_state(pd);
 
 		if (sp && sp->new.repl != DRBD_R_OFF &&
 		    pd->state.role == DRBD_ROLE_PRIMARY)
@@ -311,8 +305,7 @@ int drbd_84_got_state(struct drbd_peer_device *pd,
 		drbd_resync_peer_reports_end(pd, last_conn, state, &err);
 	if (err)
 		return err;
-	if (now.repl == DRBD_R_OFF && state->conn == DRBD_C_CONNECTED)
-		drbd_send_volume(pd);
+	drbd_answer_new_volume(pd, now.repl, last_conn, state->conn);
 	if (now.peer_disk < DRBD_D_NEGOTIATING &&
 	    state->disk >= DRBD_D_NEGOTIATING)
 		drbd_84_peer_attaches(pd);
@@ -324,9 +317,8 @@ int drbd_84_got_state(struct drbd_peer_device *pd,
 				drbd_err(pd, "has a disk, but sent no UUIDs\n");
 				return -EPROTO;
 			}
-			result =
-				drbd_84_compare(pd,
-						now.disk != DRBD_D_NEGOTIATING);
+			result = drbd_84_compare(pd, now.disk !=
+						     DRBD_D_NEGOTIATING);
 		}
 		err = drbd_84_apply_state(pd, result);
 	}
@@ -367,7 +359,6 @@ void drbd_84_check_attach(struct drbd_connection *conn)
  */
 void drbd_84_request_resync(struct drbd_peer_device *pd)
 {
-	struct drbd_states *st = &pd->dev->res->st;
 	struct drbd_state_pd *sp;
 	struct drbd_change chg;
 
@@ -375,9 +366,9 @@ void drbd_84_request_resync(struct drbd_peer_device *pd)
 	if (drbd_84_read_states(pd).repl != DRBD_R_ESTABLISHED ||
 	    drbd_84_compare(pd, true) != DRBD_R_WF_BITMAP_T)
 		return;
-	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	drbd_change_begin(&chg, &pd->dev->res->st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "resync-request";
-	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	sp = drbd_pd_state(pd);
 	if (sp && sp->old.repl == DRBD_R_ESTABLISHED &&
 	    sp->old.disk == DRBD_D_UP_TO_DATE &&
 	    drbd_req_disk(pd->dev) == DRBD_D_INCONSISTENT)

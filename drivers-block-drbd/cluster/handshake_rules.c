@@ -83,10 +83,6 @@ void drbd_strategy_bitmap(const struct drbd_handshake *h,
 			  const struct drbd_uuid_decision *d,
 			  struct drbd_bitmap_todo *todo)
 {
-	u64 merge = 0;
-
-	if (h->other_source != DRBD_NO_NODE)
-		merge = drbd_node_mask(h->other_source);
 	memset(todo, 0, sizeof(*todo));
 	todo->from = DRBD_NO_NODE;
 	switch (d->strategy) {
@@ -97,16 +93,14 @@ void drbd_strategy_bitmap(const struct drbd_handshake *h,
 	case DRBD_TARGET_CLEAR_BITMAP:
 		if (disk_matches_generation(h))
 			todo->op = DRBD_BITMAP_CLEAR;
-		todo->merge = merge;
-		break;
+		fallthrough;
 	case DRBD_TARGET_USE_BITMAP:
-		todo->merge = merge;
+		if (h->other_source != DRBD_NO_NODE)
+			todo->merge = drbd_node_mask(h->other_source);
 		break;
 	case DRBD_SOURCE_SET_BITMAP:
-		plan_full_resync(h, true, todo);
-		break;
 	case DRBD_TARGET_SET_BITMAP:
-		plan_full_resync(h, false, todo);
+		plan_full_resync(h, drbd_strategy_is_source(d->strategy), todo);
 		break;
 	default:
 		break;
@@ -182,17 +176,20 @@ static bool apply_split_brain_policies(const struct drbd_handshake *h,
 	return true;
 }
 
-/* Returns false if this node must be demoted first. */
-static bool resolve_split_brain(const struct drbd_handshake *h, bool discard,
-				bool peer_discard,
+/* Returns false, with DRBD_OUTCOME_DEMOTE, if we must be demoted first. */
+static bool resolve_split_brain(const struct drbd_handshake *h,
 				struct drbd_handshake_result *r)
 {
+	bool discard = h->c.flags & DRBD_UUID_FLAG_DISCARD_MY_DATA;
+	bool peer_discard = h->c.view->flags & DRBD_UUID_FLAG_DISCARD_MY_DATA;
 	bool ambiguous = r->d.strategy == DRBD_SPLIT_BRAIN_DISCONNECT;
 	enum drbd_strategy user = drbd_user_strategy(discard, peer_discard);
 
 	r->notices |= DRBD_HS_INITIAL_SPLIT_BRAIN;
-	if ((!ambiguous || h->sb.always) && !apply_split_brain_policies(h, r))
+	if ((!ambiguous || h->sb.always) && !apply_split_brain_policies(h, r)) {
+		r->outcome = DRBD_OUTCOME_DEMOTE;
 		return false;
+	}
 	if (r->d.strategy == DRBD_SPLIT_BRAIN_DISCONNECT &&
 	    user != DRBD_NO_SYNC)
 		r->d.strategy = ambiguous ? drbd_strategy_to_full_sync(user) :
@@ -246,9 +243,25 @@ static enum drbd_outcome strategy_to_outcome(enum drbd_strategy strategy)
 	return DRBD_OUTCOME_DISCONNECT;
 }
 
-static void apply_discard_and_rr_conflict(const struct drbd_handshake *h,
-					  bool discard, bool peer_discard,
-					  struct drbd_handshake_result *r)
+static void apply_discard(const struct drbd_handshake *h,
+			  struct drbd_handshake_result *r)
+{
+	bool discard = h->c.flags & DRBD_UUID_FLAG_DISCARD_MY_DATA;
+	bool peer_discard = h->c.view->flags & DRBD_UUID_FLAG_DISCARD_MY_DATA;
+	enum drbd_strategy before = r->d.strategy;
+	bool ignored;
+
+	r->d.strategy = drbd_discard_reversed(before, discard, peer_discard,
+					      h->c.proto, h->disk, h->peer_disk,
+					      &ignored);
+	if (ignored)
+		r->notices |= DRBD_HS_NOT_REVERTING;
+	else if (r->d.strategy != before)
+		r->notices |= DRBD_HS_REVERTING;
+}
+
+static void apply_rr_conflict(const struct drbd_handshake *h,
+			      struct drbd_handshake_result *r)
 {
 	struct drbd_rr_conflict rr = {
 		.policy = h->rr_conflict,
@@ -260,16 +273,8 @@ static void apply_discard_and_rr_conflict(const struct drbd_handshake *h,
 			h->c.proto <= DRBD_PROTO_84_MAX,
 		.attach = h->attach,
 	};
-	enum drbd_strategy before = r->d.strategy;
-	bool ignored, call_helper;
+	bool call_helper;
 
-	r->d.strategy = drbd_discard_reversed(before, discard, peer_discard,
-					      h->c.proto, h->disk, h->peer_disk,
-					      &ignored);
-	if (ignored)
-		r->notices |= DRBD_HS_NOT_REVERTING;
-	else if (r->d.strategy != before)
-		r->notices |= DRBD_HS_REVERTING;
 	r->d.strategy =
 		drbd_rr_conflict(r->d.strategy, r->d.rule, &rr, &call_helper);
 	if (call_helper)
@@ -291,8 +296,8 @@ static bool attach_is_inconclusive(const struct drbd_handshake *h,
 
 /*
  * Connecting outdates a peer that cannot reach the Primary. With this node as
- * its target, no UpToDate disk would be left. The peer must first connect to
- * the Primary, or give way.
+ * its sync target, no UpToDate disk would be left. The peer must first connect
+ * to the Primary, or outdate itself; see must_outdate_first().
  */
 static bool would_lose_last_disk(const struct drbd_handshake *h,
 				 const struct drbd_uuid_decision *d)
@@ -341,7 +346,10 @@ static bool must_outdate_first(const struct drbd_handshake *h,
 				     DRBD_UUID_FLAG_DISCARD_MY_DATA));
 }
 
-/* Had a lost node, when last seen, left @peer behind in generation @uuid? */
+/*
+ * Did a node that is now disconnected have newer data than @peer, whose current
+ * UUID is @uuid? Its last bitmap UUID for @peer shows that.
+ */
 bool drbd_uuid_left_behind(const struct drbd_uuid_env *env, int peer, u64 uuid)
 {
 	int n;
@@ -359,8 +367,8 @@ bool drbd_uuid_left_behind(const struct drbd_uuid_env *env, int peer, u64 uuid)
 }
 
 /*
- * This disk may have voted for writes that it does not have. It must not give
- * quorum to a peer that is known to lack them, too.
+ * This node may have counted toward the quorum for writes that its disk does
+ * not have. It must not give quorum to a peer that is known to lack them, too.
  */
 static bool would_vote_for_stale_peer(const struct drbd_handshake *h,
 				      enum drbd_strategy strategy)
@@ -393,7 +401,10 @@ static bool primary_would_switch_data(const struct drbd_handshake *h,
 	       (drbd_strategy_is_target(strategy) || strategy == DRBD_NO_SYNC);
 }
 
-/* Catch up with the connected peers first; that reveals the split brain. */
+/*
+ * The peer has diverged from our connected peers; see drbd_uuid_peer_forks().
+ * Resync from those first, so that the next handshake finds the split brain.
+ */
 static bool would_follow_fork(const struct drbd_handshake *h,
 			      const struct drbd_handshake_result *r)
 {
@@ -440,11 +451,11 @@ static bool third_disk_on_both_sides(const struct drbd_uuid_compare_input *c)
  * generation nor knows it now, no write has completed in it. Its owner then
  * returns to the generation before; the bitmap covers what it has written.
  * With protocol A that undoes the writes that were still on their way, as any
- * takeover does. So it takes quorum or fencing, as it does with two Primaries.
+ * failover does. That case, like two Primaries, requires quorum or fencing.
  *
- * The peer waits for that. Any other node cannot tell which of two generations
- * is the unused one; it waits too if quorum or fencing says that one must be.
- * In an attach, only the attaching disk can go back. It takes a second attach.
+ * The peer retries until then. A third node cannot tell which generation is the
+ * unused one; it retries too if quorum or fencing implies that one must be. In
+ * an attach, only the attaching disk can revert, and must be attached again.
  */
 static void revert_unused_generation(const struct drbd_handshake *h,
 				     struct drbd_handshake_result *r)
@@ -498,8 +509,6 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 static void handshake_decide(const struct drbd_handshake *h,
 			     struct drbd_handshake_result *r)
 {
-	bool discard = h->c.flags & DRBD_UUID_FLAG_DISCARD_MY_DATA;
-	bool peer_discard = h->c.view->flags & DRBD_UUID_FLAG_DISCARD_MY_DATA;
 	bool stable = h->stable && (h->c.view->flags & DRBD_UUID_FLAG_STABLE);
 
 	drbd_uuid_compare(&h->c, &r->d);
@@ -516,13 +525,12 @@ static void handshake_decide(const struct drbd_handshake *h,
 				    &r->d);
 	if (r->d.strategy == DRBD_SPLIT_BRAIN && !stable)
 		r->d.strategy = unstable_split_brain(h);
-	if (is_split_brain(r->d.strategy) &&
-	    !resolve_split_brain(h, discard, peer_discard, r)) {
-		r->outcome = DRBD_OUTCOME_DEMOTE;
+	if (is_split_brain(r->d.strategy) && !resolve_split_brain(h, r))
 		return;
-	}
-	apply_discard_and_rr_conflict(h, discard, peer_discard, r);
+	apply_discard(h, r);
+	/* A resync that is dropped is no conflict for a Primary. */
 	filter_missed_finish(h, r);
+	apply_rr_conflict(h, r);
 	if (would_vote_for_stale_peer(h, r->d.strategy)) {
 		r->notices |= DRBD_HS_STALE_PEER;
 		r->d.strategy = DRBD_RETRY_CONNECT;
@@ -539,8 +547,6 @@ static void handshake_decide(const struct drbd_handshake *h,
 static void handshake_decide_84(const struct drbd_handshake *h,
 				struct drbd_handshake_result *r)
 {
-	bool discard = h->c.flags & DRBD_UUID_FLAG_DISCARD_MY_DATA;
-	bool peer_discard = h->c.view->flags & DRBD_UUID_FLAG_DISCARD_MY_DATA;
 	bool inconsistent = h->disk == DRBD_D_INCONSISTENT;
 	bool peer_inconsistent = h->peer_disk == DRBD_D_INCONSISTENT;
 	struct drbd_uuid_decision *d = &r->d;
@@ -563,15 +569,12 @@ static void handshake_decide_84(const struct drbd_handshake *h,
 		if (full)
 			d->strategy = drbd_strategy_to_full_sync(d->strategy);
 	}
-	if (is_split_brain(d->strategy) &&
-	    !resolve_split_brain(h, discard, peer_discard, r)) {
-		r->outcome = DRBD_OUTCOME_DEMOTE;
+	if (is_split_brain(d->strategy) && !resolve_split_brain(h, r))
 		return;
-	}
-	if (inconsistent && h->peer_disk == DRBD_D_INCONSISTENT &&
-	    d->strategy != DRBD_NO_SYNC)
+	if (inconsistent && peer_inconsistent && d->strategy != DRBD_NO_SYNC)
 		r->notices |= DRBD_HS_NO_SOURCE;
-	apply_discard_and_rr_conflict(h, discard, peer_discard, r);
+	apply_discard(h, r);
+	apply_rr_conflict(h, r);
 }
 
 /*
@@ -655,7 +658,7 @@ static bool resolve_after_unstable(const struct drbd_handshake *h,
 		loser = h->c.view->flags;
 		bits = h->c.view->dirty_bits;
 	}
-	/* It has just lost its Primary, whose last writes have no bits yet. */
+	/* A Consistent disk may have last writes of a Primary without bits. */
 	if (d->strategy != DRBD_SPLIT_BRAIN &&
 	    min(h->disk, h->peer_disk) == DRBD_D_CONSISTENT)
 		return quorum;
@@ -794,17 +797,25 @@ static bool rotates_without_disk(const struct drbd_uuids *ids,
 		 !drbd_uuid_equal(ids->current_uuid, ids->exposed)));
 }
 
-/* The peer's packet may have crossed such a Primary's new UUID. */
-static bool peer_uuid_crossed(const struct drbd_uuids *ids,
-			      const struct drbd_uuid_env *env,
-			      const struct drbd_peer_uuids *view,
-			      u64 told_current)
+/*
+ * Will the peer, which sent @got, adopt such a Primary's new UUID? It takes a
+ * good disk. An Inconsistent one only gets the UUID through a resync, which may
+ * just have ended without it, and is too late for an attach.
+ */
+static bool peer_adopts_uuid(const struct drbd_uuid_env *env,
+			     const struct drbd_uuid_peer *peer,
+			     const struct drbd_peer_uuids *got)
 {
-	return rotates_without_disk(ids, env) &&
-	       drbd_uuid_equal(view->current_uuid, ids->exposed) &&
-	       drbd_uuid_equal(told_current, ids->exposed);
+	if (peer->disk != DRBD_D_INCONSISTENT)
+		return peer->disk == DRBD_D_UP_TO_DATE ||
+		       peer->disk == DRBD_D_UNKNOWN;
+	return env->disk != DRBD_D_NEGOTIATING &&
+	       !(peer->uuids->flags & ~got->flags &
+		 DRBD_UUID_FLAG_SYNC_TARGET) &&
+	       drbd_uuid_data_accessible(env);
 }
 
+/* Is @uuid an ancestor of the peer's current UUID? */
 static bool drbd_peer_is_past(const struct drbd_uuid_peer *peer, u64 uuid)
 {
 	return peer->uuids && drbd_peer_has_uuid(peer->uuids, uuid) &&
@@ -845,27 +856,20 @@ bool drbd_uuid_store(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 {
 	struct drbd_peer_uuids *view = env->peer[from].uuids;
 	struct drbd_uuid_slot *slot = &ids->slots[from];
-	enum drbd_disk disk = env->peer[from].disk;
 	bool confirms = !slot->uuid && slot->confirmed &&
 			drbd_peer_has_uuid(got, ids->current_uuid);
 	u64 keep = 0;
 	int n;
 
 	/*
-	 * If this packet crossed our new UUID, keep that in the view. But not
-	 * for a peer without a good disk, which does not adopt it; an
-	 * Inconsistent one only does through a resync, which may just have
-	 * ended without it, and is too late for an attach. Nor if the peer has
-	 * moved past it with another Primary.
+	 * If this packet crossed our new UUID on the wire, keep that in the
+	 * view, unless the peer has moved past it with another Primary.
 	 */
-	if (!unconfirmed && disk >= DRBD_D_INCONSISTENT &&
-	    disk != DRBD_D_OUTDATED && disk != DRBD_D_CONSISTENT &&
-	    (disk != DRBD_D_INCONSISTENT ||
-	     (env->disk != DRBD_D_NEGOTIATING &&
-	      !(view->flags & ~got->flags & DRBD_UUID_FLAG_SYNC_TARGET) &&
-	      drbd_uuid_data_accessible(env))) &&
+	if (!unconfirmed && rotates_without_disk(ids, env) &&
+	    drbd_uuid_equal(view->current_uuid, ids->exposed) &&
+	    drbd_uuid_equal(told_current, ids->exposed) &&
 	    !drbd_peer_has_uuid(got, ids->exposed) &&
-	    peer_uuid_crossed(ids, env, view, told_current))
+	    peer_adopts_uuid(env, &env->peer[from], got))
 		keep = view->current_uuid;
 	for (n = 0; n < DRBD_NODES; n++) {
 		const struct drbd_uuid_peer *other = &env->peer[n];
@@ -960,7 +964,7 @@ static bool uuid_rotation_forks(const struct drbd_uuids *ids,
 
 /*
  * With more than two rotations at once, two disks that got the same writes can
- * each have left the current UUID of the other behind. Is that so with @from?
+ * each have the other's current UUID in their history. Is that so with @from?
  */
 bool drbd_uuid_generations_tied(const struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, int from)
@@ -1009,11 +1013,13 @@ uuids_received_diskless(const struct drbd_uuids *ids,
 /*
  * The comparison after an unstable period ignores disk states. With equal UUIDs
  * and a crashed-Primary or lost-quorum flag, the worse disk could become the
- * source. Answer so that both nodes compare disk states instead.
+ * source. Answer so that both nodes compare disk states instead. @crashed: our
+ * reply would carry one of these flags.
  */
 static bool worse_disk_could_win(const struct drbd_uuids *ids,
 				 const struct drbd_uuid_env *env,
-				 const struct drbd_uuid_peer *peer)
+				 const struct drbd_uuid_peer *peer,
+				 bool crashed)
 {
 	u64 claims = DRBD_UUID_FLAG_CRASHED_PRIMARY |
 		     DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM;
@@ -1022,7 +1028,8 @@ static bool worse_disk_could_win(const struct drbd_uuids *ids,
 		return false;
 	if (env->disk == DRBD_D_UP_TO_DATE)
 		return peer->disk != DRBD_D_UP_TO_DATE;
-	return env->disk < peer->disk && peer->uuids->flags & claims;
+	return env->disk < peer->disk &&
+	       (crashed || peer->uuids->flags & claims);
 }
 
 /*
@@ -1044,16 +1051,12 @@ static unsigned int uuids_received_requests(const struct drbd_uuids *ids,
 {
 	const struct drbd_uuid_peer *peer = &env->peer[from];
 	u64 flags = peer->uuids->flags;
-	/* The reply would make our own claim against a better disk. */
-	bool overclaims = crashed && env->disk < peer->disk &&
-			  drbd_uuid_equal(ids->current_uuid,
-					  peer->uuids->current_uuid);
 	unsigned int todo = 0;
 
 	if ((flags & DRBD_UUID_FLAG_GOT_STABLE) &&
 	    peer->repl == DRBD_R_ESTABLISHED && may_compare_uuids(env, from) &&
 	    env_has_disk(env) && !drbd_uuid_crossed_promotion(ids, env, from))
-		todo |= overclaims || worse_disk_could_win(ids, env, peer) ?
+		todo |= worse_disk_could_win(ids, env, peer, crashed) ?
 			DRBD_RECV_REPLY_DISKS : DRBD_RECV_REPLY;
 	if (flags & DRBD_UUID_FLAG_RESYNC)
 		todo |= flags & DRBD_UUID_FLAG_DISKLESS_PRIMARY ?
@@ -1087,9 +1090,7 @@ unsigned int drbd_uuid_received(const struct drbd_uuids *ids,
 		todo |= uuids_received_diskless(ids, env, peer, ctx);
 	if (drbd_uuid_peer_is_current(ids, env->disk, peer, ctx->reported))
 		todo |= DRBD_RECV_RAISE_PEER;
-	if ((peer->repl == DRBD_R_SYNC_TARGET ||
-	     peer->repl == DRBD_R_PAUSED_SYNC_T) &&
-	    !stable && !ctx->stable_source)
+	if (drbd_repl_is_target(peer->repl) && !stable && !ctx->stable_source)
 		todo |= DRBD_RECV_UNSTABLE;
 	if (peer->proto >= 110 && !ctx->reconcile)
 		todo |= uuids_received_requests(ids, env, from, ctx->crashed);
@@ -1103,8 +1104,7 @@ unsigned int drbd_uuid_received(const struct drbd_uuids *ids,
  */
 static bool is_sync_target_of(const struct drbd_uuid_peer *peer)
 {
-	return peer->configured && (peer->repl == DRBD_R_SYNC_TARGET ||
-				    peer->repl == DRBD_R_PAUSED_SYNC_T ||
+	return peer->configured && (drbd_repl_is_target(peer->repl) ||
 				    peer->repl == DRBD_R_WF_BITMAP_T ||
 				    peer->repl == DRBD_R_STARTING_SYNC_T ||
 				    peer->repl == DRBD_R_BEHIND);
@@ -1309,8 +1309,8 @@ bool drbd_uuid_outdated_by(const struct drbd_uuids *ids,
  * @moved_on is false after a restart of either node. But the peer refuses an
  * UpToDate disk that is unrelated to its exposed UUID, so an unknown UUID is a
  * newer one, if any disk has it. The weak nodes show whether the peer is
- * connected to such a disk. A Primary that is not may have made the UUID in
- * vain: follow_diskless_primary() only makes this disk Consistent then.
+ * connected to such a disk. A Primary that is not may have written nothing with
+ * its UUID: follow_diskless_primary() only makes this disk Consistent then.
  */
 bool drbd_uuid_outdated_at_connect(const struct drbd_uuids *ids,
 				   const struct drbd_uuid_env *env, int from,
@@ -1335,18 +1335,13 @@ bool drbd_uuid_outdated_at_connect(const struct drbd_uuids *ids,
  * resync from it only yields current data if another peer closes that gap.
  */
 
-static bool repl_awaits_resync(enum drbd_repl repl)
+static bool awaits_resync_from(const struct drbd_uuid_peer *peer)
 {
-	return drbd_repl_is_target(repl) || repl == DRBD_R_WF_BITMAP_T ||
-	       repl == DRBD_R_WF_SYNC_UUID || repl == DRBD_R_STARTING_SYNC_T ||
-	       repl == DRBD_R_BEHIND;
-}
-
-/* The source is a target itself, and may indirectly wait for this node. */
-static bool source_is_target_itself(const struct drbd_uuid_peer *peer)
-{
-	return peer->repl == DRBD_R_PAUSED_SYNC_T &&
-	       peer->disk < DRBD_D_UP_TO_DATE;
+	/* The source is a target itself, and may indirectly wait for us. */
+	if (peer->repl == DRBD_R_PAUSED_SYNC_T &&
+	    peer->disk < DRBD_D_UP_TO_DATE)
+		return false;
+	return is_sync_target_of(peer) || peer->repl == DRBD_R_WF_SYNC_UUID;
 }
 
 /*
@@ -1381,7 +1376,7 @@ static bool usable_sync_source(const struct drbd_uuid_env *env, int self, int n,
 {
 	const struct drbd_uuid_peer *peer = &env->peer[n];
 
-	if (!peer->configured || peer->repl != DRBD_R_ESTABLISHED ||
+	if (peer->repl != DRBD_R_ESTABLISHED ||
 	    peer->disk != DRBD_D_UP_TO_DATE || !peer->uuids ||
 	    (peer->uuids->flags & DRBD_UUID_FLAG_SYNC_TARGET) ||
 	    drbd_uuid_peer_lags(env, n))
@@ -1419,8 +1414,7 @@ int drbd_uuid_pick_source(const struct drbd_uuids *ids,
 
 		if (!peer->configured)
 			continue;
-		if (repl_awaits_resync(peer->repl) &&
-		    !source_is_target_itself(peer))
+		if (awaits_resync_from(peer))
 			return DRBD_NO_NODE;
 		if (!usable_sync_source(env, ids->self, n, two_primaries) ||
 		    drbd_uuid_report_pending(ids, env, n))

@@ -45,7 +45,7 @@ struct drbd_handshake {
 	bool dry_run;
 	bool two_primaries;
 	bool stonith;
-	bool weak_quorum;		/* two partitions can both have it */
+	bool weak_quorum;		/* the quorum is not a majority */
 	bool peer_left_behind;		/* see drbd_uuid_left_behind() */
 	enum drbd_demotion demotion;
 	int other_source;		/* third node we resync from, if any */
@@ -86,7 +86,7 @@ void drbd_uuid_rewind_to_sent(struct drbd_got_stable_queue *qs,
 			      enum drbd_compare_kind kind,
 			      struct drbd_handshake *h);
 
-/* Actions returned by drbd_uuid_received(), in this order */
+/* Actions returned by drbd_uuid_received(), for drbd_got_uuids() */
 #define DRBD_RECV_ABORT_WEAK	BIT(0)	/* abort resync from weak node */
 #define DRBD_RECV_DROP		BIT(1)	/* disconnect, nothing else */
 #define DRBD_RECV_SKIP_SYNC	BIT(2)	/* skip the initial sync */
@@ -101,7 +101,7 @@ void drbd_uuid_rewind_to_sent(struct drbd_got_stable_queue *qs,
 #define DRBD_RECV_REPLY_DISKS	BIT(11)	/* likewise, by disk states */
 #define DRBD_RECV_COMPARE	BIT(12)	/* compare now */
 #define DRBD_RECV_COMPARE_DISKLESS BIT(13) /* likewise, by disk states */
-#define DRBD_RECV_FORK		BIT(17)	/* reconnect, nothing else */
+#define DRBD_RECV_FORK		BIT(17)	/* diverged: reconnect, nothing else */
 /* Additional actions of drbd_uuid_received_current() */
 #define DRBD_RECV_GOT_CURRENT	BIT(14)	/* handshake: got UUIDs */
 #define DRBD_RECV_OUTDATE	BIT(15)	/* drbd_uuid_outdated_by() */
@@ -111,8 +111,8 @@ void drbd_uuid_rewind_to_sent(struct drbd_got_stable_queue *qs,
 struct drbd_uuid_recv_ctx {
 	bool due;			/* a UUID rotation is pending */
 	bool two_primaries;
-	bool twopc;			/* one is in progress */
-	bool stable_source;		/* there is one besides the peer */
+	bool twopc;			/* a two-phase commit is in progress */
+	bool stable_source;		/* see drbd_sync_stable_source() */
 	bool reconcile;			/* a reconciliation resync is armed */
 	enum drbd_disk reported;	/* by the peer */
 	bool crashed;		/* we crashed or lost quorum as Primary */
@@ -120,7 +120,7 @@ struct drbd_uuid_recv_ctx {
 };
 
 struct drbd_new_current_result {
-	bool views_only;	/* the UUID was not adopted */
+	bool views_only;	/* our own current UUID is unchanged */
 	bool outdate;		/* the local disk */
 	u64 tell;		/* peers to send UUIDs to */
 };

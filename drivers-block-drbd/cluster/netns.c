@@ -60,19 +60,19 @@ static int drbd_path_check(const struct drbd_path_addrs *ends,
 	struct drbd_resource *other;
 	struct drbd_connection *conn;
 	unsigned long i;
-	int rv = DRBD_NO_ERROR;
+	int rv;
 
 	lockdep_assert_held(&drbd_resources_mutex);
 
-	rcu_read_lock();
+	guard(rcu)();
 	list_for_each_entry(other, &drbd_resources, link) {
 		xa_for_each(&other->connections, i, conn) {
-			if (rv == DRBD_NO_ERROR)
-				rv = drbd_path_check_conflict(conn, ends, own);
+			rv = drbd_path_check_conflict(conn, ends, own);
+			if (rv != DRBD_NO_ERROR)
+				return rv;
 		}
 	}
-	rcu_read_unlock();
-	return rv;
+	return DRBD_NO_ERROR;
 }
 
 int drbd_path_add(struct drbd_cmd *cmd, struct drbd_connection *conn,

@@ -31,7 +31,10 @@ static void drbd_compat84_init_opts(struct drbd_res_opts *opts)
 		opts->node_id = 0;
 }
 
-/* @name must be unused. The initial reference belongs to drbd_resources. */
+/*
+ * @name must be unused. The caller adds the resource to drbd_resources, which
+ * gets the initial reference.
+ */
 struct drbd_resource *drbd_resource_create(const char *name,
 					   const struct drbd_res_opts *opts)
 {
@@ -55,6 +58,7 @@ struct drbd_resource *drbd_resource_create(const char *name,
 	mutex_init(&res->admin);
 	mutex_init(&res->conf);
 	mutex_init(&res->open);
+	mutex_init(&res->notify);
 	sema_init(&res->change, 1);
 	xa_init(&res->devices);
 	xa_init(&res->connections);
@@ -78,7 +82,6 @@ struct drbd_resource *drbd_resource_create(const char *name,
 	}
 	drbd_cluster_init(res);
 	drbd_debugfs_call(add_resource(res));
-	drbd_resource_list_add(res);
 	return res;
 }
 
@@ -128,31 +131,6 @@ static int drbd_peer_device_add(struct drbd_connection *conn,
 	return 0;
 }
 
-/*
- * Create the peer devices for a new @conn or a new @dev; the other is NULL. On
- * error, the caller cleans up with drbd_peer_devices_del().
- */
-static int drbd_peer_devices_add(struct drbd_resource *res,
-				 struct drbd_connection *conn,
-				 struct drbd_device *dev)
-{
-	struct drbd_connection *c;
-	struct drbd_device *d;
-	unsigned long i;
-	int err = 0;
-
-	lockdep_assert_held(&res->conf);
-
-	if (conn) {
-		xa_for_each(&res->devices, i, d)
-			err = err ?: drbd_peer_device_add(conn, d);
-	} else {
-		xa_for_each(&res->connections, i, c)
-			err = err ?: drbd_peer_device_add(c, dev);
-	}
-	return err;
-}
-
 static void drbd_peer_device_del(struct drbd_connection *conn,
 				 unsigned long volume)
 {
@@ -165,24 +143,15 @@ static void drbd_peer_device_del(struct drbd_connection *conn,
 	drbd_peer_device_put(pd);
 }
 
-/* Delete the peer devices of @conn or of @dev; the other is NULL. */
-static void drbd_peer_devices_del(struct drbd_resource *res,
-				  struct drbd_connection *conn,
-				  struct drbd_device *dev)
+static void drbd_peer_devices_del(struct drbd_device *dev)
 {
-	struct drbd_connection *c;
-	struct drbd_peer_device *pd;
-	unsigned long i;
+	struct drbd_connection *conn;
+	unsigned long node;
 
-	lockdep_assert_held(&res->conf);
+	lockdep_assert_held(&dev->res->conf);
 
-	if (conn) {
-		xa_for_each(&conn->peer_devices, i, pd)
-			drbd_peer_device_del(conn, i);
-	} else {
-		xa_for_each(&res->connections, i, c)
-			drbd_peer_device_del(c, dev->volume);
-	}
+	xa_for_each(&dev->res->connections, node, conn)
+		drbd_peer_device_del(conn, dev->volume);
 }
 
 static void drbd_fill_transport_conf(const struct drbd_resource *res,
@@ -234,6 +203,8 @@ struct drbd_connection *drbd_connection_create(struct drbd_resource *res,
 {
 	struct drbd_transport_conf tc;
 	struct drbd_connection *conn;
+	struct drbd_device *dev;
+	unsigned long volume;
 	const char *class;
 	int err;
 
@@ -289,7 +260,8 @@ struct drbd_connection *drbd_connection_create(struct drbd_resource *res,
 	if (err)
 		goto del_state;
 	drbd_debugfs_call(add_connection(conn));
-	err = drbd_peer_devices_add(res, conn, NULL);
+	xa_for_each(&res->devices, volume, dev)
+		err = err ?: drbd_peer_device_add(conn, dev);
 	if (!err)
 		return conn;
 	/* Lockless lookups may have found it already. */
@@ -317,6 +289,8 @@ void drbd_connection_unregister(struct drbd_connection *conn)
 	struct drbd_resource *res = conn->res;
 	struct drbd_connection *other;
 	unsigned long node;
+	struct drbd_peer_device *pd;
+	unsigned long volume;
 
 	lockdep_assert_held(&res->conf);
 	/* Should the node be added again, we have no dagtag to report. */
@@ -327,7 +301,8 @@ void drbd_connection_unregister(struct drbd_connection *conn)
 	down_write(&conn->transport_sem);
 	conn->unregistered = true;
 	up_write(&conn->transport_sem);
-	drbd_peer_devices_del(res, conn, NULL);
+	xa_for_each(&conn->peer_devices, volume, pd)
+		drbd_peer_device_del(conn, volume);
 	drbd_debugfs_call(del_connection(conn));
 	xa_erase(&res->connections, conn->node_id);
 	drbd_states_del_conn(&res->st, conn->node_id);
@@ -383,7 +358,9 @@ struct drbd_device *drbd_device_create(struct drbd_resource *res, u32 minor,
 				       int volume,
 				       const struct drbd_device_conf *conf)
 {
+	struct drbd_connection *conn;
 	struct drbd_device *dev;
+	unsigned long node;
 	int err, i;
 
 	lockdep_assert_held(&res->conf);
@@ -442,7 +419,8 @@ struct drbd_device *drbd_device_create(struct drbd_resource *res, u32 minor,
 	err = xa_err(xa_store(&res->devices, volume, dev, GFP_NOIO));
 	if (err)
 		goto del_state;
-	err = drbd_peer_devices_add(res, NULL, dev);
+	xa_for_each(&res->connections, node, conn)
+		err = err ?: drbd_peer_device_add(conn, dev);
 	if (err)
 		goto unlist;
 	err = add_disk(dev->disk);
@@ -452,7 +430,7 @@ struct drbd_device *drbd_device_create(struct drbd_resource *res, u32 minor,
 	return dev;
 
 unlist:
-	drbd_peer_devices_del(res, NULL, dev);
+	drbd_peer_devices_del(dev);
 	xa_erase(&res->devices, volume);
 del_state:
 	drbd_states_del_dev(&res->st, volume);
@@ -468,9 +446,9 @@ free:
 
 /*
  * @dev must be Diskless and marked unregistered, and the state worker flushed.
- * Drops the resource's reference; remaining openers keep theirs.
+ * Removes the block device, and waits for all that may still use @dev.
  */
-void drbd_device_unregister(struct drbd_device *dev)
+void drbd_device_stop(struct drbd_device *dev)
 {
 	struct drbd_resource *res = dev->res;
 	struct drbd_connection *conn;
@@ -494,15 +472,24 @@ void drbd_device_unregister(struct drbd_device *dev)
 		drbd_peer_device_put(pd);
 	}
 	disable_delayed_work_sync(&dev->ask_work);
-	mutex_lock(&res->conf);
+}
+
+/*
+ * Follows drbd_device_stop(). Drops the resource's reference; remaining openers
+ * keep theirs.
+ */
+void drbd_device_unregister(struct drbd_device *dev)
+{
+	struct drbd_resource *res = dev->res;
+
+	lockdep_assert_held(&res->conf);
 	drbd_debugfs_call(del_device(dev));
-	drbd_peer_devices_del(res, NULL, dev);
+	drbd_peer_devices_del(dev);
 	xa_erase(&res->devices, dev->volume);
 	/* Let softirqs that found the device finish queueing work. */
 	spin_lock_irq(&res->st.lock);
 	spin_unlock_irq(&res->st.lock);
 	flush_delayed_work(&dev->in_sync_work);
 	drbd_states_del_dev(&res->st, dev->volume);
-	mutex_unlock(&res->conf);
 	drbd_device_put(dev);
 }

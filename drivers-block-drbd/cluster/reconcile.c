@@ -12,13 +12,12 @@
 #include "../meta/meta.h"
 #include "../meta/uuid_rules.h"
 #include "../net/net.h"
-#include "../resync/exchange_rules.h"
 #include "../resync/resync.h"
 #include "../state/vector_rules.h"
 #include "cluster.h"
 #include "handshake_rules.h"
 
-/* Returns true if the peer has a disk to reconcile with. */
+/* Send P_CURRENT_UUID and return true if the peer has a disk to reconcile. */
 static bool drbd_reconcile_notify_volume(struct drbd_peer_device *pd,
 					 bool is_reply)
 {
@@ -30,7 +29,7 @@ static bool drbd_reconcile_notify_volume(struct drbd_peer_device *pd,
 	bool owed;
 
 	spin_lock_irq(&res->st.lock);
-	sp = drbd_states_pd(&res->st, node, pd->dev->volume);
+	sp = drbd_pd_state(pd);
 	drbd_volume_uuid_env(pd->dev, &env);
 	owed = env.disk >= DRBD_D_INCONSISTENT &&
 	       drbd_uuid_connected(&env.peer[node]) &&
@@ -38,8 +37,9 @@ static bool drbd_reconcile_notify_volume(struct drbd_peer_device *pd,
 	weak = drbd_uuid_weak_nodes(&env, res->node_id);
 	current_uuid = pd->dev->uuids.current_uuid;
 	/*
-	 * We don't compare during a resync; nor must the peer afterwards. An
-	 * Outdated peer is no source, and may not even know that Primary.
+	 * Don't reply during a resync: we skip the comparison then, and the
+	 * peer must not make it later. Don't wait for an Outdated peer, which
+	 * cannot be a source and may not even know that Primary.
 	 */
 	if (is_reply)
 		owed &= env.peer[node].repl == DRBD_R_ESTABLISHED;
@@ -143,8 +143,7 @@ static bool drbd_reconcile_compare_volume(struct drbd_peer_device *pd,
 					  struct drbd_volume_compare *vc)
 {
 	struct drbd_states *st = &pd->dev->res->st;
-	struct drbd_state_pd *sp =
-		drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	struct drbd_state_pd *sp = drbd_pd_state(pd);
 	int d = drbd_states_dev(st, pd->dev->volume);
 
 	if (!sp || sp->old.repl < DRBD_R_ESTABLISHED || !pd->uuids_valid)
@@ -193,6 +192,8 @@ static void drbd_reconcile_start(struct drbd_connection *conn,
 	const struct drbd_handshake_result clear = {
 		.bitmap.op = DRBD_BITMAP_CLEAR,
 	};
+	u64 primary = drbd_node_mask(lost->node_id);
+	u64 peer = drbd_node_mask(conn->node_id);
 	struct drbd_states *st = &conn->res->st;
 	struct drbd_peer_device *pd;
 	enum drbd_reconcile_dir what;
@@ -210,7 +211,7 @@ static void drbd_reconcile_start(struct drbd_connection *conn,
 		conn->reconcile.dagtag = dagtag;
 	}
 	xa_for_each(&conn->peer_devices, i, pd) {
-		sp = drbd_states_pd(st, conn->node_id, pd->dev->volume);
+		sp = drbd_pd_state(pd);
 		if (!sp)
 			continue;
 		sp->old.reconcile_owed = false;
@@ -219,25 +220,32 @@ static void drbd_reconcile_start(struct drbd_connection *conn,
 		    sp->old.repl != DRBD_R_ESTABLISHED)
 			continue;
 		pd->unreconciled = false;
-		if (what == DRBD_RECONCILE_CLEAR)
+		if (what == DRBD_RECONCILE_CLEAR) {
+			/* A reconnect advances the dagtag without the data. */
+			if (conn->reconcile.gaps & primary)
+				pd->dev->synced |= peer;
 			continue;
+		}
 		pd->catches_up |= what == DRBD_RECONCILE_TARGET;
 		sp->new.repl = what == DRBD_RECONCILE_SOURCE ?
 			       DRBD_R_WF_BITMAP_S : DRBD_R_WF_BITMAP_T;
 		sp->new.reconcile_running = true;
 	}
+	if (what != DRBD_RECONCILE_NONE)
+		conn->reconcile.gaps &= ~primary;
 	drbd_change_end(&chg);
 	kfree(h);
 	if (what != DRBD_RECONCILE_CLEAR ||
 	    READ_ONCE(st->s.old.role) == DRBD_ROLE_PRIMARY)
 		return;
 	drbd_for_each_peer_device(conn, pd) {
-		/* Dagtags say nothing about differences from before. */
+		/* Equal dagtags don't rule out older differences. */
 		if (READ_ONCE(pd->uuids_valid) &&
 		    drbd_peer_repl(pd) == DRBD_R_ESTABLISHED &&
-		    !(READ_ONCE(pd->dev->synced) &
-		      drbd_node_mask(conn->node_id)))
+		    !(READ_ONCE(pd->dev->synced) & peer)) {
 			drbd_bm_apply_handshake(pd, &clear);
+			drbd_report_bits_cleared(pd);
+		}
 	}
 }
 
@@ -279,7 +287,7 @@ static bool drbd_confirm_node_lost(struct drbd_connection *lost,
 	return drbd_node_status(lost) == NODE_GONE;
 }
 
-/* The peer ignored our notice while it still had the Primary; repeat it. */
+/* Repeat our P_PEER_DAGTAG: the peer ignores it while it has the Primary. */
 static void drbd_reconcile_reply(struct drbd_connection *conn,
 				 struct drbd_connection *lost)
 {
@@ -410,6 +418,7 @@ int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag)
 		scoped_guard(spinlock_irq, &conn->res->st.lock)
 			drbd_reconcile_check_done(conn->res);
 	} else {
+		conn->reconcile.gaps |= drbd_node_mask(lost);
 		drbd_for_each_peer_device(conn, pd)
 			drbd_flush_source_lost_primary(pd, lost);
 	}

@@ -36,17 +36,15 @@
 static void drbd_sizes_sample_peers(struct drbd_device *dev,
 				    struct drbd_size_peer *peers)
 {
-	struct drbd_connection *conn;
 	struct drbd_peer_device *pd;
-	unsigned long i;
+	int i;
 
 	lockdep_assert_held(&dev->res->st.lock);
 
-	for (i = 0; i < DRBD_NODES; i++)
+	for (i = 0; i < DRBD_NODES; i++) {
 		peers[i].seen = dev->uuids.slots[i].flags &
 				DRBD_MDF_PEER_DEVICE_SEEN;
-	xa_for_each(&dev->res->connections, i, conn) {
-		pd = xa_load(&conn->peer_devices, dev->volume);
+		pd = drbd_device_peer(dev, i);
 		if (!pd)
 			continue;
 		if (pd->sizes.d_size)
@@ -56,7 +54,7 @@ static void drbd_sizes_sample_peers(struct drbd_device *dev,
 	}
 }
 
-/* Peers other than @with may lack the data in the new area. */
+/* Peers other than node @with may lack the data in the new area. */
 static void drbd_resize_note_growth(struct drbd_device *dev, int with)
 {
 	lockdep_assert_held(&dev->res->st.lock);
@@ -309,13 +307,13 @@ struct size_exchange {
 	struct drbd_size_received r;
 };
 
+/* Note the peers with which the area that was added has to be resynced. */
 static void drbd_sizes_note_new_area(struct drbd_peer_device *pd,
 				     const struct size_exchange *x)
 {
 	struct drbd_device *dev = pd->dev;
 	struct drbd_peer_device *other;
-	struct drbd_connection *conn;
-	unsigned long i;
+	int node;
 	/*
 	 * With equal UUIDs, only the node that grows first can request the
 	 * resync of the new area. It must not compete with a peer that has
@@ -328,8 +326,8 @@ static void drbd_sizes_note_new_area(struct drbd_peer_device *pd,
 	guard(rcu)();
 	guard(spinlock_irq)(&dev->res->st.lock);
 	drbd_resize_note_growth(dev, first ? DRBD_NO_NODE : pd->conn->node_id);
-	xa_for_each(&dev->res->connections, i, conn) {
-		other = xa_load(&conn->peer_devices, dev->volume);
+	for (node = 0; node < DRBD_NODES; node++) {
+		other = drbd_device_peer(dev, node);
 		if (other && drbd_pd_repl(other) == DRBD_R_ESTABLISHED)
 			other->grown = true;
 	}
@@ -339,14 +337,14 @@ static void drbd_sizes_note_new_area(struct drbd_peer_device *pd,
  * Memory for a larger bitmap may be short on all nodes at once, so that must
  * not fail the disk. The node disconnects instead, and grows in a handshake.
  */
-static bool drbd_resize_may_wait(struct drbd_device *dev, u64 size, int err)
+static bool drbd_resize_can_retry(struct drbd_device *dev, u64 size, int err)
 {
 	return err == -ENOMEM && size > get_capacity(dev->disk);
 }
 
 /*
- * Resize together with the peers. A bitmap has no end mark, so the receiver of
- * one that is on its way would wait for the rest of the new size forever.
+ * Resize, and disconnect from peers in a bitmap exchange. A transfer ends at
+ * the device size, so its receiver could wait forever for the new bits.
  */
 static int drbd_resize_connected(struct drbd_device *dev,
 				 const struct drbd_resize_args *to)
@@ -386,7 +384,7 @@ static int drbd_sizes_follow_peer(struct drbd_peer_device *pd,
 			 to.sectors / 2, err);
 		/* Keep the disk if the next handshake can try again. */
 		if (!x->here.handshake &&
-		    !drbd_resize_may_wait(dev, to.sectors, err))
+		    !drbd_resize_can_retry(dev, to.sectors, err))
 			drbd_fail_disk(dev);
 		return err;
 	}
@@ -486,7 +484,7 @@ static int drbd_sizes_evaluate(struct drbd_peer_device *pd,
 	return err;
 }
 
-/* drbd_update_limits() adopts the peer's block size unless we are open. */
+/* Block sizes only conflict if the device is open; see drbd_update_limits(). */
 static bool drbd_sizes_unacceptable(struct drbd_peer_device *pd,
 				    const struct size_exchange *x)
 {
@@ -631,7 +629,7 @@ static int drbd_sizes_evaluate_connected(struct drbd_peer_device *pd,
 	int err;
 
 	err = drbd_sizes_evaluate(pd, state, false, &x);
-	if (drbd_resize_may_wait(pd->dev, x.r.size, err))
+	if (drbd_resize_can_retry(pd->dev, x.r.size, err))
 		return err;
 	if (err)
 		return 0;	/* the disk failed; the peer gets our state */
@@ -823,14 +821,13 @@ static void drbd_resize_note_sizes(struct drbd_device *dev, u64 size,
 				   u64 user_size)
 {
 	struct drbd_peer_device *pd;
-	struct drbd_connection *conn;
-	unsigned long i;
+	int node;
 
 	lockdep_assert_held(&dev->res->st.lock);
 
 	dev->disk_conf.disk_size = user_size;
-	xa_for_each(&dev->res->connections, i, conn) {
-		pd = xa_load(&conn->peer_devices, dev->volume);
+	for (node = 0; node < DRBD_NODES; node++) {
+		pd = drbd_device_peer(dev, node);
 		if (!pd || !pd->sizes_valid)
 			continue;
 		pd->sizes.c_size = size;
@@ -865,7 +862,7 @@ static void drbd_resize_start_resyncs(struct drbd_device *dev,
 
 /*
  * Commit a resize; @msg is its PREPARE. This cannot be refused, so a node that
- * cannot follow gives up its connections or its disk.
+ * cannot follow disconnects, or fails its disk.
  */
 enum drbd_rv drbd_resize_apply(struct drbd_resource *res,
 			       const struct drbd_twopc_msg *msg,
@@ -888,7 +885,7 @@ enum drbd_rv drbd_resize_apply(struct drbd_resource *res,
 	if (err)
 		drbd_err(dev, "cannot follow the cluster to a size of %llu KiB: %d\n",
 			 apply->size / 2, err);
-	if (drbd_resize_may_wait(dev, apply->size, err)) {
+	if (drbd_resize_can_retry(dev, apply->size, err)) {
 		drbd_for_each_connection(res, conn)
 			drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
 		if (apply->initiator)
@@ -1125,7 +1122,7 @@ static int drbd_resize_with_peers(struct drbd_cmd *cmd,
 	struct drbd_connection *conn;
 	int rv;
 
-	/* An 8.4 peer is the only one. */
+	/* With an 8.4 peer, there is no other connection. */
 	conn = drbd_connection_next(r->dev->res, NULL);
 	if (conn) {
 		pd = drbd_peer_device_find(conn, r->dev->volume);
@@ -1142,8 +1139,9 @@ static int drbd_resize_with_peers(struct drbd_cmd *cmd,
 }
 
 /* The caller holds res->admin. Returns an enum drbd_ret or drbd_rv. */
-int drbd_resize(struct drbd_cmd *cmd, const struct drbd_resize_parms *parms)
+int drbd_resize(struct drbd_cmd *cmd, const struct drbd_resize_parms *given)
 {
+	struct drbd_resize_parms full = *given, *parms = &full;
 	struct drbd_device *dev = cmd->device;
 	struct drbd_resize_request r = {
 		.dev = dev,
@@ -1158,6 +1156,10 @@ int drbd_resize(struct drbd_cmd *cmd, const struct drbd_resize_parms *parms)
 		return DRBD_ERR_NO_DISK;
 	layout = dev->sb.layout;
 	if (parms->al_given) {
+		if (parms->al_stripes == DRBD_UNSET)
+			parms->al_stripes = layout.al_stripes;
+		if (parms->al_stripe_size == DRBD_UNSET)
+			parms->al_stripe_size = layout.al_stripe_size_4k * 4;
 		layout.al_stripes = parms->al_stripes;
 		layout.al_stripe_size_4k = parms->al_stripe_size / 4;
 	}
@@ -1170,9 +1172,8 @@ int drbd_resize(struct drbd_cmd *cmd, const struct drbd_resize_parms *parms)
 	if (rv == DRBD_NO_ERROR)
 		rv = drbd_resize_with_peers(cmd, &r);
 	if (rv == DRBD_SS_NOTHING_TO_DO) {
-		spin_lock_irq(&dev->res->st.lock);
+		guard(spinlock_irq)(&dev->res->st.lock);
 		dev->disk_conf.disk_size = parms->size;
-		spin_unlock_irq(&dev->res->st.lock);
 	}
 	if (rv == DRBD_SS_SUCCESS || rv == DRBD_SS_NOTHING_TO_DO)
 		rv = drbd_resize_ret(cmd, drbd_resize_relayout_md(dev, parms));

@@ -103,10 +103,10 @@ static int drbd_invalidate_start_resync(struct drbd_cmd *cmd,
 }
 
 /*
- * The source is a Primary peer with a disk, or a peer that has announced writes
- * to us, or else this node, which has the bits. If that points to a third node
- * or makes a Primary the target, or if the disks are of different generations,
- * the result is Established.
+ * Direction of the resync after a recheck has found a difference. The source is
+ * a Primary peer with a disk, or a peer that has sent us P_OUT_OF_SYNC, or else
+ * this node, which has the bits. Returns Established for no resync: if that is
+ * a third node, a Primary would be the target, or the current UUIDs differ.
  */
 static enum drbd_repl drbd_resync_differing_repl(struct drbd_peer_device *pd)
 {
@@ -150,9 +150,9 @@ static void drbd_resync_differing_modify(struct drbd_resource *res,
 }
 
 /*
- * Resync with the peers in which a recheck has found a difference. Transactions
- * run one at a time, and this one takes two UpToDate disks, so such resyncs
- * cannot form a cycle. Runs in &drbd_device.ask_work.
+ * Resync with the peers for which a recheck has found a difference. Two-phase
+ * commits run one at a time, and this one requires two UpToDate disks, so such
+ * resyncs cannot form a cycle. Runs in &drbd_device.ask_work.
  */
 void drbd_resync_differing_peers(struct drbd_device *dev)
 {
@@ -189,18 +189,6 @@ void drbd_resync_differing_peers(struct drbd_device *dev)
 	}
 }
 
-static void drbd_invalidate_set_bits(struct drbd_device *dev, int node)
-{
-	if (node == DRBD_NO_NODE)
-		drbd_bm_slots_set(dev, DRBD_BM_ALL_SLOTS, DRBD_BM_ALL_BITS);
-	else
-		drbd_bm_slot_fill(dev, dev->uuids.slots[node].bitmap_index,
-				  true);
-	/* Request a flush; the superblock may have been written already. */
-	atomic_inc_return_release(&dev->bits_set);
-	drbd_bitmap_write(dev);
-}
-
 /* Invalidate the local disk while no peer is connected. */
 static int drbd_invalidate_disconnected(struct drbd_cmd *cmd,
 					struct drbd_device *dev)
@@ -225,7 +213,7 @@ static int drbd_invalidate_disconnected(struct drbd_cmd *cmd,
 	}
 	if (d >= 0) {
 		st->s.dev[d].new.disk = DRBD_D_INCONSISTENT;
-		/* With protocol A or B, that would make this disk the source. */
+		/* With protocol A or B, the flag would make us the source. */
 		st->s.dev[d].new.crashed_primary = false;
 	}
 	rv = drbd_change_end(&chg);
@@ -236,7 +224,7 @@ static int drbd_invalidate_disconnected(struct drbd_cmd *cmd,
 	}
 	scoped_guard(spinlock_irq, &st->lock)
 		dev->crash_owed = 0;
-	drbd_invalidate_set_bits(dev, DRBD_NO_NODE);
+	drbd_resync_fill_bitmap(dev, DRBD_NO_NODE);
 	drbd_md_sync(dev);
 	return rv;
 }
@@ -332,7 +320,7 @@ static int drbd_invalidate_disconnected_peer(struct drbd_cmd *cmd,
 	sp->new.disk = DRBD_D_INCONSISTENT;
 	rv = drbd_change_end(&chg);
 	if (rv >= DRBD_SS_SUCCESS)
-		drbd_invalidate_set_bits(pd->dev, pd->conn->node_id);
+		drbd_resync_fill_bitmap(pd->dev, pd->conn->node_id);
 	else if (chg.why.text[0])
 		drbd_cmd_text(cmd, "%s", chg.why.text);
 	return rv;
@@ -353,12 +341,23 @@ int drbd_invalidate_peer(struct drbd_cmd *cmd, bool reset_bitmap)
 	return rv;
 }
 
+/* resume-sync has found no flag to clear: say what else pauses the resync. */
+static int drbd_resume_sync_error(const struct drbd_state_pd *sp)
+{
+	if (!sp || (sp->old.repl != DRBD_R_PAUSED_SYNC_S &&
+		    sp->old.repl != DRBD_R_PAUSED_SYNC_T))
+		return DRBD_ERR_PAUSE_IS_CLEAR;
+	if (sp->old.resync_susp_dependency)
+		return DRBD_ERR_PIC_AFTER_DEP;
+	return sp->old.resync_susp_peer ? DRBD_ERR_PIC_PEER_DEP :
+					  DRBD_ERR_PAUSE_IS_CLEAR;
+}
+
 /* Returns an &enum drbd_ret or &enum drbd_rv. */
 int drbd_pause_sync(struct drbd_cmd *cmd, bool pause)
 {
 	struct drbd_peer_device *pd = cmd->peer_device;
 	struct drbd_states *st = &pd->dev->res->st;
-	int still_paused = 0;
 	struct drbd_state_pd *sp;
 	struct drbd_change chg;
 	enum drbd_rv rv;
@@ -367,21 +366,17 @@ int drbd_pause_sync(struct drbd_cmd *cmd, bool pause)
 	chg.cause = pause ? "pause-sync" : "resume-sync";
 	sp = drbd_pd_state(pd);
 	if (!sp || sp->old.resync_susp_user == pause) {
+		int err = pause ? DRBD_ERR_PAUSE_IS_SET :
+				  drbd_resume_sync_error(sp);
+
 		drbd_change_cancel(&chg);
-		return pause ? DRBD_ERR_PAUSE_IS_SET : DRBD_ERR_PAUSE_IS_CLEAR;
-	}
-	if (!pause && (sp->old.repl == DRBD_R_PAUSED_SYNC_S ||
-		       sp->old.repl == DRBD_R_PAUSED_SYNC_T)) {
-		if (sp->old.resync_susp_dependency)
-			still_paused = DRBD_ERR_PIC_AFTER_DEP;
-		else if (sp->old.resync_susp_peer)
-			still_paused = DRBD_ERR_PIC_PEER_DEP;
+		return err;
 	}
 	sp->new.resync_susp_user = pause;
 	rv = drbd_change_end(&chg);
 	if (rv < DRBD_SS_SUCCESS && chg.why.text[0])
 		drbd_cmd_text(cmd, "%s", chg.why.text);
-	return rv >= DRBD_SS_SUCCESS && still_paused ? still_paused : rv;
+	return rv;
 }
 
 /* Returns 0, a negative &enum drbd_rv, or DRBD_ERR_VERIFY_ALG. */
@@ -389,22 +384,25 @@ static int drbd_ov_check_start(struct drbd_peer_device *pd)
 {
 	const struct drbd_state_pd *sp = drbd_pd_state(pd);
 	struct drbd_connection *conn = pd->conn;
+	bool has_alg = conn->conf.verify_alg[0];
 
+	/* 8.4 checks the connection first, DRBD 9 the algorithm. */
 	if (!sp || sp->old.repl < DRBD_R_ESTABLISHED)
-		return DRBD_SS_NEED_CONNECTION;
-	if (!conn->conf.verify_alg[0])
-		return DRBD_SS_NO_VERIFY_ALG;
-	if (strcmp(conn->conf.verify_alg, conn->algs.theirs))
+		return has_alg || drbd_resource_is_84(conn->res) ?
+		       DRBD_SS_NEED_CONNECTION : DRBD_SS_NO_VERIFY_ALG;
+	if (has_alg && strcmp(conn->conf.verify_alg, conn->algs.theirs))
 		return DRBD_ERR_VERIFY_ALG;
-	if (conn->link.version < 88)
-		return DRBD_SS_NOT_SUPPORTED;
-	if (sp->old.repl != DRBD_R_ESTABLISHED)
-		return DRBD_SS_RESYNC_RUNNING;
 	if (drbd_req_disk(pd->dev) < DRBD_D_INCONSISTENT)
 		return DRBD_SS_NO_LOCAL_DISK;
 	if (sp->old.disk < DRBD_D_INCONSISTENT ||
 	    sp->old.disk == DRBD_D_UNKNOWN)
 		return DRBD_SS_NO_REMOTE_DISK;
+	if (!has_alg)
+		return DRBD_SS_NO_VERIFY_ALG;
+	if (conn->link.version < 88)
+		return DRBD_SS_NOT_SUPPORTED;
+	if (sp->old.repl != DRBD_R_ESTABLISHED)
+		return DRBD_SS_RESYNC_RUNNING;
 	return 0;
 }
 
@@ -431,7 +429,7 @@ static int drbd_ov_set_range(struct drbd_peer_device *pd,
 	ov->to = parms->stop;
 	if (parms->start != U64_MAX)
 		ov->from = parms->start;
-	/* Such a peer counts blocks from the start of the device. */
+	/* Before protocol 90, the peer assumes a start at sector 0. */
 	if (version < 90)
 		ov->from = 0;
 	return 0;

@@ -26,10 +26,11 @@
 static void drbd_role_modify(struct drbd_resource *res,
 			     struct drbd_local_change *own, bool apply)
 {
-	const struct drbd_role_change *role = own->arg;
+	struct drbd_role_change *role = own->arg;
 	struct drbd_state_vector *s = &res->st.s;
 	unsigned int c, d;
 
+	role->raised = false;
 	s->new.role = role->primary ? DRBD_ROLE_PRIMARY : DRBD_ROLE_SECONDARY;
 	for (d = 0; role->primary && d < s->ndev; d++) {
 		bool good = false;
@@ -40,14 +41,14 @@ static void drbd_role_modify(struct drbd_resource *res,
 
 			good |= pd->new.disk == DRBD_D_UP_TO_DATE;
 			pd->new.disk = drbd_promote_peer_disk(role->flags,
-							      pd->new.disk,
-							      false);
+							      pd->new.disk);
 		}
 		disk = drbd_promote_own_disk(role->flags, s->dev[d].new.disk,
 					     good);
 		if (disk == s->dev[d].new.disk)
 			continue;
 		s->dev[d].new.disk = disk;
+		role->raised = true;
 		for (c = 0; c < s->nconn; c++) {
 			if (drbd_repl_is_target(drbd_state_pd(s, d, c)->new.repl))
 				drbd_state_set_cstate(s, c, DRBD_C_TEAR_DOWN);
@@ -109,10 +110,9 @@ static unsigned int drbd_count_up_to_date(struct drbd_resource *res)
 	unsigned int n = 0;
 	unsigned int d;
 
-	spin_lock_irq(&res->st.lock);
+	guard(spinlock_irq)(&res->st.lock);
 	for (d = 0; d < res->st.s.ndev; d++)
 		n += res->st.s.dev[d].old.disk == DRBD_D_UP_TO_DATE;
-	spin_unlock_irq(&res->st.lock);
 	return n;
 }
 
@@ -127,8 +127,7 @@ void drbd_role_send_to_peers(struct drbd_resource *res, bool consider_resync)
 			bool connected;
 
 			spin_lock_irq(&res->st.lock);
-			sp = drbd_states_pd(&res->st, conn->node_id,
-					    pd->dev->volume);
+			sp = drbd_pd_state(pd);
 			connected = sp && sp->old.repl >= DRBD_R_ESTABLISHED;
 			pd->consider_resync |= connected && consider_resync;
 			spin_unlock_irq(&res->st.lock);
@@ -242,6 +241,8 @@ static enum drbd_rv drbd_try_set_role(struct drbd_resource *res,
 		.no_retry = role->primary,
 		.cause = own->cause,
 		.refused_by = DRBD_NO_NODE,
+		/* The backoff grows with each attempt. */
+		.req.attempt = own->req.attempt,
 	};
 	if (role->flags & DRBD_ROLE_LOCAL_UP_TO_DATE)
 		own->flags |= DRBD_CHG_FORCE_UP_TO_DATE;
@@ -262,8 +263,8 @@ static enum drbd_rv drbd_try_set_role(struct drbd_resource *res,
 	if (role->force)
 		drbd_role_log_force(res, role);
 	if (role->primary) {
-		drbd_after_promote(res,
-				   role->flags & DRBD_ROLE_LOCAL_UP_TO_DATE);
+		/* Otherwise the peers would not expect a forced new UUID. */
+		drbd_after_promote(res, role->raised);
 	} else {
 		/* Peers that missed the COMMIT learn the role from P_STATE. */
 		drbd_states_flush(&res->st);
@@ -424,8 +425,8 @@ void drbd_fail_suspended_readers(struct drbd_resource *res)
 }
 
 /*
- * Openers must not start writes during a forced demotion. Peers take it for the
- * end of the writes, and would finish a resync without waiting for them.
+ * Openers must not start writes during a forced demotion. Peers assume that no
+ * write follows it, and would finish a resync without waiting for them.
  */
 static void drbd_demote_hold_requests(struct drbd_resource *res, bool hold)
 {
@@ -445,16 +446,38 @@ static void drbd_demote_hold_requests(struct drbd_resource *res, bool hold)
 	}
 }
 
+/* Would an opener make the demotion in @own fail? */
+static bool drbd_demote_in_use(struct drbd_resource *res,
+			       struct drbd_local_change *own)
+{
+	struct drbd_change chg;
+	enum drbd_rv rv;
+
+	drbd_change_begin(&chg, &res->st, DRBD_CHG_PREPARE);
+	drbd_role_modify(res, own, false);
+	rv = drbd_change_check(&chg);
+	drbd_change_cancel(&chg);
+	return rv == DRBD_SS_DEVICE_IN_USE;
+}
+
 /* The primary and secondary commands. May sleep for a long time. */
 enum drbd_rv drbd_set_role(struct drbd_resource *res, bool primary, bool force,
 			   struct drbd_cmd *cmd)
 {
 	struct drbd_role_change role = { .primary = primary, .force = force };
 	struct drbd_local_change own = {
+		.modify = drbd_role_modify,
+		.arg = &role,
 		.cause = drbd_cmd_cause(res, primary ? "primary" : "secondary"),
+		.refused_by = DRBD_NO_NODE,
 	};
 	enum drbd_rv rv;
 
+	/* Refuse before waiting for its writes, which may never drain. */
+	if (!primary && !force && drbd_demote_in_use(res, &own)) {
+		drbd_change_refused(res, &own, DRBD_SS_DEVICE_IN_USE, cmd);
+		return DRBD_SS_DEVICE_IN_USE;
+	}
 	if (primary || !force)
 		return __drbd_set_role(res, &role, &own, cmd);
 	drbd_demote_hold_requests(res, true);
@@ -605,13 +628,13 @@ bool drbd_openers_any(struct drbd_resource *res)
 {
 	struct drbd_device *dev;
 	unsigned long i;
-	bool any = false;
 
-	rcu_read_lock();
-	xa_for_each(&res->devices, i, dev)
-		any |= READ_ONCE(dev->openers);
-	rcu_read_unlock();
-	return any;
+	guard(rcu)();
+	xa_for_each(&res->devices, i, dev) {
+		if (READ_ONCE(dev->openers))
+			return true;
+	}
+	return false;
 }
 
 /* Add the list of openers to the reply of @cmd. */
@@ -824,7 +847,7 @@ bool drbd_fence_wanted(struct drbd_connection *conn, bool unknown)
 
 /*
  * Must @conn be fenced too, because it may have been resynced from @lost? With
- * @again, only if fencing it before may have had no effect.
+ * @again, only if it has an Inconsistent disk, which fencing cannot outdate.
  */
 static bool drbd_peer_may_sync_from(struct drbd_connection *conn,
 				    struct drbd_connection *lost, bool again)

@@ -161,14 +161,10 @@ enum drbd_disk drbd_promote_own_disk(unsigned int flags, enum drbd_disk disk,
 	return disk;
 }
 
-/*
- * A peer's disk state after a promotion. @far: the peer is not connected but
- * has a bitmap slot and was reached via other nodes, so it outdates itself.
- */
-enum drbd_disk drbd_promote_peer_disk(unsigned int flags, enum drbd_disk pdsk,
-				      bool far)
+/* A peer's disk state after a promotion */
+enum drbd_disk drbd_promote_peer_disk(unsigned int flags, enum drbd_disk pdsk)
 {
-	if (pdsk == DRBD_D_UNKNOWN && (far || flags & DRBD_ROLE_OUTDATE_PEERS))
+	if (pdsk == DRBD_D_UNKNOWN && flags & DRBD_ROLE_OUTDATE_PEERS)
 		return DRBD_D_OUTDATED;
 	return pdsk;
 }

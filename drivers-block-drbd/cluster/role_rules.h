@@ -41,6 +41,7 @@ struct drbd_role_change {
 	bool fenced;
 	bool fencing_unknown;	/* in DRBD_ROLE_FENCE_UNKNOWN */
 	bool split_brain;	/* forced although fencing failed */
+	bool raised;		/* the change declares a disk UpToDate */
 };
 
 enum drbd_role_step drbd_role_next_step(struct drbd_role_change *change,
@@ -54,8 +55,7 @@ bool drbd_promote_settled(enum drbd_disk disk, bool consistent_peer,
 			  bool reconciling);
 enum drbd_disk drbd_promote_own_disk(unsigned int flags, enum drbd_disk disk,
 				     bool up_to_date_peer);
-enum drbd_disk drbd_promote_peer_disk(unsigned int flags, enum drbd_disk pdsk,
-				      bool far);
+enum drbd_disk drbd_promote_peer_disk(unsigned int flags, enum drbd_disk pdsk);
 
 struct drbd_read_open_input {
 	bool have_quorum;

@@ -27,7 +27,6 @@
 #include "../state/vector_rules.h"
 #include "cluster.h"
 #include "handshake_rules.h"
-#include "role_rules.h"
 #include "twopc_rules.h"
 
 /* Ping a peer that has not replied to a PREPARE within this time. */
@@ -57,8 +56,8 @@ struct twopc_followup {
 	unsigned int defer_ms;
 };
 
-/* Has a diskless peer seen newer data than we have? */
-static bool drbd_device_behind_diskless_peer(struct drbd_device *dev)
+/* Has a diskless peer seen newer data? @sure: see drbd_note_peer_ahead(). */
+static bool drbd_device_behind_diskless_peer(struct drbd_device *dev, bool sure)
 {
 	struct drbd_states *st = &dev->res->st;
 	struct drbd_connection *conn;
@@ -74,6 +73,8 @@ static bool drbd_device_behind_diskless_peer(struct drbd_device *dev)
 		if (pd && c >= 0 &&
 		    st->s.conn[c].old.cstate >= DRBD_C_CONNECTING &&
 		    pd->uuids_valid && pd->state.disk == DRBD_D_DISKLESS &&
+		    (!sure ||
+		     drbd_uuid_equal(pd->ahead_of, dev->uuids.current_uuid)) &&
 		    drbd_uuid_is_behind(&dev->uuids, pd->uuids.current_uuid))
 			return true;
 	}
@@ -87,7 +88,7 @@ static bool drbd_twopc_has_data(struct drbd_resource *res, unsigned int d)
 
 	return drbd_state_has_good_data(&res->st.s, d, DRBD_OLD) &&
 	       (sd->old.disk != DRBD_D_UP_TO_DATE || !dev ||
-		!drbd_device_behind_diskless_peer(dev));
+		!drbd_device_behind_diskless_peer(dev, false));
 }
 
 static void drbd_twopc_fill_env(struct drbd_resource *res,
@@ -104,6 +105,7 @@ static void drbd_twopc_fill_env(struct drbd_resource *res,
 		.quorate = drbd_state_all_quorate(s, DRBD_OLD),
 		.empty_pending = res->cluster.empty_due ||
 				 res->cluster.empty_running,
+		.effects_pending = atomic_read(&res->st.backlog),
 		.known_volume = true,
 		.no_volumes = !s->ndev,
 		.twopc_timeout = res->opts.twopc_timeout,
@@ -263,6 +265,7 @@ static enum drbd_rv drbd_twopc_check_remote(struct drbd_resource *res,
 	return rv == DRBD_SS_NOTHING_TO_DO ? DRBD_SS_SUCCESS : rv;
 }
 
+/* An empty transaction has found no Primary that is out of our reach. */
 static void drbd_promote_consistent_disks(struct drbd_resource *res)
 {
 	struct drbd_states *st = &res->st;
@@ -278,6 +281,10 @@ static void drbd_promote_consistent_disks(struct drbd_resource *res)
 		if (st->s.old.role == DRBD_ROLE_PRIMARY &&
 		    !drbd_uuid_equal(st->s.dev[d].current_uuid,
 				     st->s.dev[d].exposed_uuid))
+			continue;
+		/* The lost Primary may have gone on before we noticed. */
+		if (st->s.dev[d].new.disk == DRBD_D_CONSISTENT && dev &&
+		    drbd_device_behind_diskless_peer(dev, true))
 			continue;
 		if ((st->s.dev[d].new.disk == DRBD_D_CONSISTENT ||
 		     (dev && drbd_disk_is_newest(dev))) &&
@@ -295,20 +302,19 @@ static void drbd_twopc_outdate_peer(struct drbd_resource *res, int peer)
 	for (d = 0; d < st->s.ndev; d++) {
 		struct drbd_device *dev =
 			xa_load(&res->devices, st->s.dev[d].volume);
-		struct drbd_state_pd *pd;
 
-		if (c < 0 && dev) {
+		if (c >= 0) {
+			struct drbd_state_pd *pd = drbd_state_pd(&st->s, d, c);
+
+			pd->new.disk = min(pd->new.disk, DRBD_D_OUTDATED);
+		} else if (dev) {
 			st->s.dev[d].slot_flags[peer] |= DRBD_MDF_PEER_OUTDATED;
 			dev->md_dirty = true;
 		}
-		if (c < 0)
-			continue;
-		pd = drbd_state_pd(&st->s, d, c);
-		if (pd->new.disk > DRBD_D_OUTDATED)
-			pd->new.disk = DRBD_D_OUTDATED;
 	}
 }
 
+/* The nodes in @far learn of our promotion indirectly, and outdate. */
 static void drbd_outdate_indirect_peers(struct drbd_states *st, u64 far)
 {
 	unsigned int c, d;
@@ -318,11 +324,10 @@ static void drbd_outdate_indirect_peers(struct drbd_states *st, u64 far)
 			continue;
 		for (d = 0; d < st->s.ndev; d++) {
 			struct drbd_state_pd *pd = drbd_state_pd(&st->s, d, c);
-			bool is_far = pd->bitmap &&
-				      pd->new.repl < DRBD_R_ESTABLISHED;
 
-			pd->new.disk =
-				drbd_promote_peer_disk(0, pd->new.disk, is_far);
+			if (pd->bitmap && pd->new.repl < DRBD_R_ESTABLISHED &&
+			    pd->new.disk == DRBD_D_UNKNOWN)
+				pd->new.disk = DRBD_D_OUTDATED;
 		}
 	}
 }
@@ -353,6 +358,11 @@ static void drbd_twopc_propose(struct drbd_resource *res,
 		xa_for_each(&res->devices, volume, dev)
 			drbd_exposed_mark_shared(&dev->exposed);
 	}
+	/* Of two other nodes, one may resync the other and fail to tell us. */
+	if (drbd_twopc_is_connect(msg) && st->s.old.role != DRBD_ROLE_PRIMARY &&
+	    !apply->initiator && msg->target != res->node_id)
+		xa_for_each(&res->devices, volume, dev)
+			dev->uuids.attached = dev->uuids.current_uuid;
 	if (apply->initiator) {
 		if (drbd_twopc_is_connect(msg))
 			drbd_twopc_set_peer_role(st, msg->target,
@@ -377,14 +387,14 @@ static void drbd_twopc_propose(struct drbd_resource *res,
 	cl->reached = apply->members & ~apply->departed;
 	if (apply->peer_outdated)
 		drbd_twopc_outdate_peer(res, msg->initiator);
-	st->s.weak = apply->outdate;
+	st->s.weak = apply->outdate || (st->s.weak && apply->far_primary);
 	if (apply->outdate)
 		drbd_state_outdate_weak_disks(&st->s);
 	else if (apply->confirm)
 		drbd_promote_consistent_disks(res);
 }
 
-/* We kept quorum, so the nodes on the other side have lost it. */
+/* After a split: if we kept quorum, the nodes in @departed cannot have it. */
 static void drbd_twopc_drop_departed(struct drbd_states *st, u64 departed)
 {
 	struct drbd_change chg;
@@ -397,6 +407,24 @@ static void drbd_twopc_drop_departed(struct drbd_states *st, u64 departed)
 	chg.cause = "members";
 	st->s.new.members &= ~departed;
 	drbd_change_end(&chg);
+}
+
+/*
+ * The peer has begun a verify or resync on our COMMIT, but we could not. It
+ * would wait forever, as no P_STATE undoes that.
+ */
+static void drbd_twopc_undo_repl(struct drbd_resource *res,
+				 const struct drbd_twopc_msg *msg)
+{
+	struct drbd_connection *conn;
+
+	if (drbd_twopc_conn_value(msg) <= DRBD_R_ESTABLISHED)
+		return;
+	conn = drbd_connection_find(res, msg->target);
+	if (!conn)
+		return;
+	drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+	drbd_connection_put(conn);
 }
 
 static enum drbd_rv
@@ -419,8 +447,12 @@ drbd_twopc_commit_local(struct drbd_resource *res,
 							       msg->initiator);
 	if (apply->recalc || drbd_twopc_is_empty(msg))
 		flags |= DRBD_CHG_FORCE_RECALC;
-	/* Once we have agreed we cannot refuse: the others commit anyway. */
-	if (!apply->initiator || drbd_twopc_is_connect(msg))
+	/*
+	 * Once we have agreed we cannot refuse: the others commit anyway. An
+	 * empty transaction only finds facts, such as the loss of quorum.
+	 */
+	if (!apply->initiator || drbd_twopc_is_connect(msg) ||
+	    drbd_twopc_is_empty(msg))
 		flags |= DRBD_CHG_HARD;
 	drbd_change_begin(&chg, &res->st, flags);
 	if (apply->initiator)
@@ -446,6 +478,8 @@ drbd_twopc_commit_local(struct drbd_resource *res,
 				     chg.why.text[0] ? ": " : "", chg.why.text);
 	if (rv >= DRBD_SS_SUCCESS)
 		drbd_handshake_applied(res);
+	else if (apply->initiator)
+		drbd_twopc_undo_repl(res, msg);
 	if (rv >= DRBD_SS_SUCCESS && apply->departed)
 		drbd_twopc_drop_departed(&res->st, apply->departed);
 	drbd_md_sync_all(res);
@@ -617,10 +651,7 @@ static void drbd_twopc_run_action(struct drbd_resource *res,
 			drbd_resize_prepare_reply(res, a->msg.volume,
 						  &f->local);
 		else
-			f->local = (struct drbd_twopc_local) {
-				.rv = drbd_twopc_check_remote(res, &a->msg),
-				.max_size = DRBD_TWOPC_SIZE_UNLIMITED,
-			};
+			f->local.rv = drbd_twopc_check_remote(res, &a->msg);
 		break;
 	case DRBD_TWOPC_HS_RESET:
 		twopc_call_on_conn(res, a->node, drbd_handshake_begin);
@@ -770,7 +801,7 @@ static bool drbd_primary_depends_on_peers(struct drbd_resource *res)
 /*
  * An initiator asks each of its neighbors directly. If it commits without
  * having done so, our connection to it is half open. Drop that first, or we
- * would pass for the neighbor of a Primary whose writes we miss.
+ * would consider ourselves connected to a Primary whose writes we miss.
  */
 static void drbd_twopc_drop_half_open(struct drbd_resource *res,
 				      const struct drbd_twopc_msg *commit)
@@ -812,8 +843,8 @@ void drbd_cluster_packet(struct drbd_connection *conn,
 		return;
 	}
 	/*
-	 * Nodes that have lost us outdate their disks if we vote that we have
-	 * good data. Make sure that it is not their data that we count on.
+	 * Nodes that have lost us outdate their disks if our reply says that we
+	 * have access to UpToDate data. Ping first: that data may be theirs.
 	 */
 	if (msg->cmd == DRBD_TWOPC_PREPARE && !msg->resize &&
 	    drbd_primary_depends_on_peers(res))
@@ -941,12 +972,10 @@ int drbd_cluster_request_84(struct drbd_connection *conn,
 /* Are we applying our own transaction to connect this peer? */
 static bool drbd_twopc_applying_connect(struct drbd_connection *conn)
 {
-	struct drbd_resource *res = conn->res;
-	const struct drbd_twopc *tp = &res->cluster.tp;
+	const struct drbd_twopc *tp = &conn->res->cluster.tp;
 
-	guard(spinlock_irq)(&res->st.lock);
+	guard(spinlock_irq)(&conn->res->st.lock);
 	return tp->state == DRBD_TWOPC_APPLYING &&
-	       tp->msg.initiator == res->node_id &&
 	       drbd_twopc_connects(tp, conn->node_id);
 }
 
@@ -963,9 +992,12 @@ void drbd_cluster_wait_connected(struct drbd_connection *conn)
 				 !drbd_twopc_applying_connect(conn));
 }
 
-static void drbd_twopc_queue_reply(struct drbd_connection *conn,
-				   const struct drbd_twopc_msg *msg,
-				   enum drbd_rv rv_84)
+/*
+ * Queue a reply for processing: YES, NO or RETRY in @msg, or, unless 0, the
+ * result of an 8.4 peer in @rv_84. Any context.
+ */
+void drbd_cluster_reply(struct drbd_connection *conn,
+			const struct drbd_twopc_msg *msg, enum drbd_rv rv_84)
 {
 	atomic_t *queued = &conn->res->cluster.queued[conn->node_id];
 	struct twopc_queued_reply *reply = NULL;
@@ -985,22 +1017,6 @@ static void drbd_twopc_queue_reply(struct drbd_connection *conn,
 	queue_work(drbd_twopc_wq, &conn->res->cluster.work);
 }
 
-/* Queue a YES, NO or RETRY reply for processing. Any context. */
-void drbd_cluster_reply(struct drbd_connection *conn,
-			const struct drbd_twopc_msg *msg)
-{
-	drbd_twopc_queue_reply(conn, msg, 0);
-}
-
-/* Likewise for P_STATE_CHG_REPLY or P_CONN_ST_CHG_REPLY of an 8.4 peer */
-void drbd_cluster_reply_84(struct drbd_connection *conn, s32 retcode)
-{
-	const struct drbd_twopc_msg none = {};
-
-	drbd_twopc_queue_reply(conn, &none,
-			       retcode ?: DRBD_SS_CW_FAILED_BY_PEER);
-}
-
 static void drbd_twopc_process_reply(struct drbd_resource *res,
 				     struct twopc_queued_reply *reply)
 {
@@ -1015,7 +1031,7 @@ static void drbd_twopc_process_reply(struct drbd_resource *res,
 		drbd_twopc_event_end(res);
 		return;
 	}
-	/* The packet does not say which kind of transaction it answers. */
+	/* In a resize, the wire field of weak_nodes carries the size. */
 	msg->resize = drbd_twopc_is_resize(&cl->tp, msg->initiator, msg->tid);
 	if (msg->resize)
 		swap(msg->size, msg->weak_nodes);
@@ -1072,12 +1088,11 @@ void drbd_cluster_handshake_progress(struct drbd_connection *conn)
 	struct drbd_resource *res = conn->res;
 	struct drbd_twopc_env env;
 
-	mutex_lock(&res->cluster.mutex);
+	guard(mutex)(&res->cluster.mutex);
 	drbd_twopc_event_begin(res, &env);
 	drbd_twopc_handshake_progress(&res->cluster.tp, &env, conn->node_id,
 				      &conn->hs, &res->cluster.acts);
 	drbd_twopc_event_end(res);
-	mutex_unlock(&res->cluster.mutex);
 }
 
 /* After a close, recheck a PREPARE that waits for read-only openers. */
@@ -1086,18 +1101,14 @@ void drbd_cluster_readers_closed(struct drbd_resource *res)
 	struct drbd_cluster *cl = &res->cluster;
 	struct twopc_followup f = {};
 
-	mutex_lock(&cl->mutex);
+	guard(mutex)(&cl->mutex);
 	if (cl->tp.state == DRBD_TWOPC_CHECKING && cl->tp.readers_waited) {
 		cl->acts.n = 0;
 		f.checked = true;
 		f.check_tid = cl->tp.msg.tid;
-		f.local = (struct drbd_twopc_local) {
-			.rv = drbd_twopc_check_remote(res, &cl->tp.msg),
-			.max_size = DRBD_TWOPC_SIZE_UNLIMITED,
-		};
+		f.local.rv = drbd_twopc_check_remote(res, &cl->tp.msg);
 		drbd_twopc_run_actions(res, &f);
 	}
-	mutex_unlock(&cl->mutex);
 }
 
 static void drbd_twopc_timer_expired(struct drbd_resource *res,
@@ -1106,15 +1117,14 @@ static void drbd_twopc_timer_expired(struct drbd_resource *res,
 	struct drbd_cluster *cl = &res->cluster;
 	struct drbd_twopc_env env;
 
-	mutex_lock(&cl->mutex);
+	guard(mutex)(&cl->mutex);
 	/* Restarted while we waited, maybe for another transaction? */
-	if (!delayed_work_pending(&cl->timer[timer])) {
-		drbd_twopc_event_begin(res, &env);
-		drbd_twopc_expired(&cl->tp, &env, cl->timer_tid[timer], timer,
-				   &cl->acts);
-		drbd_twopc_event_end(res);
-	}
-	mutex_unlock(&cl->mutex);
+	if (delayed_work_pending(&cl->timer[timer]))
+		return;
+	drbd_twopc_event_begin(res, &env);
+	drbd_twopc_expired(&cl->tp, &env, cl->timer_tid[timer], timer,
+			   &cl->acts);
+	drbd_twopc_event_end(res);
 }
 
 static void drbd_twopc_timeout_work(struct work_struct *work)
@@ -1146,22 +1156,22 @@ void drbd_cluster_expire(struct drbd_resource *res)
 				 &res->cluster.timer[DRBD_TWOPC_TIMER_MAIN], 0);
 }
 
-static void drbd_twopc_fill_request(const struct drbd_state_vector *s,
+/* Express the proposed state as the mask and value of a PREPARE. */
+static void drbd_twopc_fill_request(const struct drbd_states *st,
 				    const struct drbd_state_cw *cw,
-				    struct drbd_local_change *own)
+				    struct drbd_twopc_request *req)
 {
-	struct drbd_twopc_request *req = &own->req;
+	const struct drbd_state_vector *s = &st->s;
+	int c = drbd_states_conn(st, cw->target);
 	unsigned int conn = 0;
-	unsigned int c, d;
+	unsigned int d;
 
 	req->volume = cw->volume;
 	req->target = cw->target;
-	for (c = 0; c < s->nconn && s->conn[c].node_id != cw->target; c++)
-		;
 	for (d = 0; d < s->ndev; d++) {
 		const struct drbd_state_dev *dev = &s->dev[d];
 		const struct drbd_state_pd *pd =
-			c < s->nconn ? drbd_state_pd(s, d, c) : NULL;
+			c >= 0 ? drbd_state_pd(s, d, c) : NULL;
 
 		if (cw->volume != DRBD_NO_VOLUME && cw->volume != dev->volume)
 			continue;
@@ -1211,8 +1221,7 @@ static enum drbd_rv drbd_twopc_commit_alone(struct drbd_resource *res,
 					    struct drbd_change *chg)
 {
 	res->st.s.new.members = drbd_node_mask(res->node_id);
-	if (own->resume)
-		res->st.s.new.resume_held = false;
+	own->modify(res, own, true);
 	drbd_promote_consistent_disks(res);
 	chg->flags |= DRBD_CHG_FORCE_RECALC;
 	return drbd_change_end(chg);
@@ -1266,7 +1275,7 @@ static bool drbd_twopc_start_attempt(struct drbd_resource *res,
 			own->why = chg.why;
 			return false;
 		}
-		drbd_twopc_fill_request(s, &cw, own);
+		drbd_twopc_fill_request(&res->st, &cw, &own->req);
 		if (cw.kind == DRBD_CW_PROMOTE) {
 			env.data_access = false;
 			for (d = 0; d < s->ndev; d++)
@@ -1292,13 +1301,12 @@ static void drbd_twopc_abort_own(struct drbd_resource *res)
 	struct drbd_cluster *cl = &res->cluster;
 	struct drbd_twopc_env env;
 
-	mutex_lock(&cl->mutex);
-	if (cl->own) {
-		drbd_twopc_event_begin(res, &env);
-		drbd_twopc_interrupt(&cl->tp, &env, &cl->acts);
-		drbd_twopc_event_end(res);
-	}
-	mutex_unlock(&cl->mutex);
+	guard(mutex)(&cl->mutex);
+	if (!cl->own)
+		return;
+	drbd_twopc_event_begin(res, &env);
+	drbd_twopc_interrupt(&cl->tp, &env, &cl->acts);
+	drbd_twopc_event_end(res);
 }
 
 /*
@@ -1320,7 +1328,7 @@ enum drbd_rv drbd_change_cluster(struct drbd_resource *res,
 		if (waits && wait_for_completion_interruptible(&own->done)) {
 			drbd_twopc_abort_own(res);
 			wait_for_completion(&own->done);
-			return own->again ? DRBD_SS_INTERRUPTED : own->rv;
+			break;
 		}
 		if (!own->again)
 			break;
@@ -1399,14 +1407,13 @@ static void drbd_twopc_empty_work(struct work_struct *work)
 	spin_lock_irq(&res->st.lock);
 	own.resume = !cl->empty_due && cl->resume_due &&
 		     res->st.s.old.resume_held;
-	if (!cl->empty_due && !own.resume) {
+	if (!cl->empty_due)
 		cl->resume_due = false;
+	if (!cl->empty_due && !own.resume) {
 		spin_unlock_irq(&res->st.lock);
 		up(&res->change);
 		return;
 	}
-	if (own.resume)
-		cl->resume_due = false;
 	cl->empty_due = false;
 	cl->empty_running = true;
 	spin_unlock_irq(&res->st.lock);

@@ -164,10 +164,11 @@ bool drbd_twopc_connects(const struct drbd_twopc *tp, int peer)
  * random delay. A lost connection fails the attempt even if that node had
  * agreed, since it drops the transaction and could not be told the outcome.
  *
- * A connect that gets RETRY waits for the rest of the peer's handshake packets,
- * which may tell why. A peer that is busy sends none, and meanwhile no other
- * transaction can run, so the first attempts wait only briefly. If the packets
- * did not come, the next attempt is put off, or it could take them for its own.
+ * A connect that gets RETRY waits, in DRBD_TWOPC_DRAINING, for the rest of the
+ * peer's handshake packets, which may tell why. A peer that is busy sends none,
+ * and meanwhile no other transaction can run, so the first attempts wait only
+ * briefly. If the packets did not come, the next attempt is delayed by
+ * ping-timeout, or it could mistake them for its own.
  */
 
 #define DRAIN_MIN_MS	10U
@@ -303,12 +304,25 @@ static enum drbd_rv twopc_final_check(struct drbd_twopc *tp,
 	return rv;
 }
 
-/* If the Primary has no data access, this may be the last good copy. */
+/*
+ * The Primaries outside @near, whose writes this node misses. Those without
+ * access to data do not count: our disk may be the last good copy.
+ */
 static u64 twopc_far_primaries(const struct drbd_twopc_msg *commit, u64 near)
 {
 	if (commit->flags & DRBD_TWOPC_PRI_INCAPABLE)
 		return 0;
 	return commit->primary_nodes & DRBD_TWOPC_REAL_NODES & ~near;
+}
+
+/* Nodes that are members after the commit, whether reachable or not */
+static u64 twopc_kept_members(const struct drbd_twopc_env *env,
+			      const struct drbd_twopc_msg *msg)
+{
+	if (drbd_twopc_is_connect(msg))
+		return drbd_node_mask(msg->initiator) |
+		       drbd_node_mask(msg->target);
+	return drbd_twopc_is_disconnect(msg) ? env->members : 0;
 }
 
 static void twopc_initiator_apply(struct drbd_twopc *tp,
@@ -320,20 +334,16 @@ static void twopc_initiator_apply(struct drbd_twopc *tp,
 	struct drbd_twopc_apply *apply = &acts->apply;
 	u64 me = drbd_node_mask(tp->me);
 	u64 near = twopc_neighbors(tp, env, msg->target) | me;
-	u64 joining = 0;
+	u64 joining = twopc_kept_members(env, msg);
 	u64 far;
 
-	if (drbd_twopc_is_connect(msg))
-		joining = me | drbd_node_mask(msg->target);
-	else if (drbd_twopc_is_disconnect(msg))
-		joining = env->members;
 	memset(apply, 0, sizeof(*apply));
 	apply->initiator = true;
 	apply->members = drbd_twopc_members(env->members, &reachable, joining);
 	if (drbd_twopc_is_disconnect(msg) &&
 	    !(reachable & drbd_node_mask(msg->target)))
 		apply->departed = env->members & ~reachable;
-	apply->primary_nodes = tp->end.primary_nodes;
+	apply->primary_nodes = tp->end.primary_nodes | tp->reply.incapable;
 	apply->recalc = drbd_twopc_is_empty(msg);
 	if (msg->resize) {
 		apply->size = tp->end.size;
@@ -345,9 +355,10 @@ static void twopc_initiator_apply(struct drbd_twopc *tp,
 		/* A Primary lost since its vote may have counted on us. */
 		if (!drbd_twopc_is_disconnect(msg))
 			far &= ~tp->votes.asked;
+		apply->far_primary = far;
 		apply->outdate = far && !(apply->primary_nodes & me);
 	}
-	/* Nodes behind a lost neighbor may get no COMMIT, and not outdate. */
+	/* If a neighbor was lost, the nodes behind it may get no COMMIT. */
 	if (drbd_twopc_role_value(msg) == DRBD_ROLE_PRIMARY &&
 	    !(tp->neighbors & ~near))
 		apply->far_nodes = reachable & ~near;
@@ -365,6 +376,10 @@ static u64 twopc_build_commit(struct drbd_twopc *tp)
 	tp->end.primary_nodes = tp->reply.primary_nodes;
 	if (tp->reply.primary_nodes && !tp->reply.weak_nodes)
 		tp->end.flags |= DRBD_TWOPC_PRI_INCAPABLE;
+	/* A Primary without data must not outdate the disks we rely on. */
+	else if (drbd_twopc_role_value(&tp->msg) == DRBD_ROLE_PRIMARY &&
+		 !drbd_twopc_is_connect(&tp->msg))
+		tp->end.primary_nodes &= ~tp->reply.incapable;
 	if (drbd_twopc_is_disconnect(&tp->msg) &&
 	    !(reachable & target_reachable)) {
 		tp->target_end = tp->end;
@@ -376,7 +391,7 @@ static u64 twopc_build_commit(struct drbd_twopc *tp)
 	return reachable;
 }
 
-/* For a promotion, the value from the start counts a disk forced UpToDate. */
+/* A promotion uses the proposed state, where a disk may be forced UpToDate. */
 static bool twopc_has_data_access(const struct drbd_twopc *tp,
 				  const struct drbd_twopc_env *env)
 {
@@ -445,7 +460,7 @@ static void twopc_initiator_evaluate(struct drbd_twopc *tp,
 		return;
 	}
 	tp->state = DRBD_TWOPC_DRAINING;
-	/* Only a caller that retries by itself keeps to a shortest delay. */
+	/* Only with no_retry does twopc_finish() delay the next attempt. */
 	if (tp->no_retry)
 		ms = min(ms, DRAIN_MIN_MS << min(tp->attempt / 2, 12U));
 	twopc_add_timer(acts, DRBD_TWOPC_TIMER_MAIN, ms);
@@ -502,30 +517,18 @@ static void twopc_fail_early(struct drbd_twopc_actions *acts, enum drbd_rv rv)
 /* Set up the transaction from local knowledge only. */
 static void twopc_init_transaction(struct drbd_twopc *tp,
 				   const struct drbd_twopc_env *env,
-				   struct drbd_twopc_request *req, u32 tid)
+				   struct drbd_twopc_request *req,
+				   const struct drbd_twopc_msg *msg)
 {
-	const struct drbd_twopc_msg msg = {
-		.cmd = DRBD_TWOPC_PREPARE,
-		.resize = req->resize,
-		.initiator = tp->me,
-		.target = req->target,
-		.dds_flags = req->dds_flags,
-		.volume = req->volume,
-		.tid = tid,
-		.flags = req->resize ? 0 : DRBD_TWOPC_HAS_REACHABLE,
-		.mask = req->mask,
-		.value = req->value,
-		.size = req->user_size,
-	};
 	u64 me = drbd_node_mask(tp->me);
 
-	twopc_begin(tp, DRBD_TWOPC_PREPARING, &msg);
+	twopc_begin(tp, DRBD_TWOPC_PREPARING, msg);
 	tp->data_access = env->data_access;
 	tp->good_disks = env->good_disks;
 	tp->no_retry = req->no_retry;
 	tp->attempt = ++req->attempt;
-	tp->verdict_first = drbd_twopc_is_empty(&msg) ?
-			    req->resume : drbd_twopc_commit_sent_first(&msg);
+	tp->verdict_first = drbd_twopc_is_empty(msg) ?
+			    req->resume : drbd_twopc_commit_sent_first(msg);
 	tp->neighbors = env->connected;
 	tp->reply.reachable_nodes = env->connected | me;
 	if (req->resize) {
@@ -564,24 +567,17 @@ static void twopc_send_prepare(struct drbd_twopc *tp,
 	twopc_initiator_evaluate(tp, env, acts);
 }
 
-static bool twopc_target_reachable(const struct drbd_twopc *tp,
-				   const struct drbd_twopc_env *env,
-				   const struct drbd_twopc_request *req)
+static bool twopc_target_reachable(const struct drbd_twopc_env *env,
+				   const struct drbd_twopc_msg *msg)
 {
-	const struct drbd_twopc_msg msg = {
-		.resize = req->resize,
-		.volume = req->volume,
-		.mask = req->mask,
-		.value = req->value,
-	};
 	u64 nodes = env->connected;
 
-	if (req->target == DRBD_NO_NODE)
-		return !drbd_twopc_is_connect(&msg) &&
-		       !drbd_twopc_is_disconnect(&msg);
-	if (drbd_twopc_is_connect(&msg))
+	if (msg->target == DRBD_NO_NODE)
+		return !drbd_twopc_is_connect(msg) &&
+		       !drbd_twopc_is_disconnect(msg);
+	if (drbd_twopc_is_connect(msg))
 		nodes |= env->connecting;
-	return nodes & drbd_node_mask(req->target);
+	return nodes & drbd_node_mask(msg->target);
 }
 
 /*
@@ -647,6 +643,19 @@ void drbd_twopc_start(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 		      struct drbd_twopc_request *req, enum drbd_rv rv, u32 tid,
 		      struct drbd_twopc_actions *acts)
 {
+	const struct drbd_twopc_msg msg = {
+		.cmd = DRBD_TWOPC_PREPARE,
+		.resize = req->resize,
+		.initiator = tp->me,
+		.target = req->target,
+		.dds_flags = req->dds_flags,
+		.volume = req->volume,
+		.tid = tid,
+		.flags = req->resize ? 0 : DRBD_TWOPC_HAS_REACHABLE,
+		.mask = req->mask,
+		.value = req->value,
+		.size = req->user_size,
+	};
 	u64 old = env->connected & env->peers_84;
 
 	acts->n = 0;
@@ -657,13 +666,13 @@ void drbd_twopc_start(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 	} else if (tp->state != DRBD_TWOPC_IDLE) {
 		twopc_add_action(acts, DRBD_TWOPC_WAIT)->ms =
 			env->twopc_timeout * 100;
-	} else if (!twopc_target_reachable(tp, env, req)) {
+	} else if (!twopc_target_reachable(env, &msg)) {
 		twopc_fail_early(acts, DRBD_SS_NEED_CONNECTION);
 	} else if (!old) {
-		twopc_init_transaction(tp, env, req, tid);
+		twopc_init_transaction(tp, env, req, &msg);
 		twopc_send_prepare(tp, env, acts);
 	} else {
-		twopc_init_transaction(tp, env, req, tid);
+		twopc_init_transaction(tp, env, req, &msg);
 		twopc_84_send_request(tp, env, __ffs64(old), acts);
 	}
 }
@@ -690,10 +699,7 @@ void drbd_twopc_size_done(struct drbd_twopc *tp,
 	twopc_initiator_apply(tp, env, tp->end.reachable_nodes, acts);
 }
 
-/*
- * The requester got a signal. This has no effect once the outcome is decided,
- * or whenever else a peer may have applied the change.
- */
+/* The requester got a signal. No effect once the outcome is decided. */
 void drbd_twopc_interrupt(struct drbd_twopc *tp,
 			  const struct drbd_twopc_env *env,
 			  struct drbd_twopc_actions *acts)
@@ -721,17 +727,23 @@ void drbd_twopc_interrupt(struct drbd_twopc *tp,
 /* Timeout extension while the local check is still running */
 #define CHECK_EXTEND_MS	100
 
+static struct drbd_twopc_msg twopc_reply_msg(const struct drbd_twopc_msg *msg,
+					     enum drbd_twopc_cmd cmd)
+{
+	return (struct drbd_twopc_msg) {
+		.cmd = cmd,
+		.resize = msg->resize,
+		.initiator = msg->initiator,
+		.target = msg->target,
+		.volume = msg->volume,
+		.tid = msg->tid,
+	};
+}
+
 static void twopc_send_reply(struct drbd_twopc *tp, enum drbd_twopc_cmd cmd,
 			     u64 nodes, struct drbd_twopc_actions *acts)
 {
-	struct drbd_twopc_msg reply = {
-		.cmd = cmd,
-		.resize = tp->msg.resize,
-		.initiator = tp->msg.initiator,
-		.target = tp->msg.target,
-		.volume = tp->msg.volume,
-		.tid = tp->msg.tid,
-	};
+	struct drbd_twopc_msg reply = twopc_reply_msg(&tp->msg, cmd);
 
 	if (cmd == DRBD_TWOPC_YES) {
 		reply.reachable_nodes = tp->reply.reachable_nodes;
@@ -845,6 +857,12 @@ static void twopc_init_reply(struct drbd_twopc *tp,
 	u64 me = drbd_node_mask(tp->me);
 	struct drbd_twopc_reply *reply = &tp->reply;
 
+	/*
+	 * As in DRBD 9.3, every participant replies as if it were the target of
+	 * a connect or disconnect. So a far Primary does not report the
+	 * initiator of a connect as weak, which may then pass for a common
+	 * neighbor of two Primaries.
+	 */
 	reply->reachable_nodes =
 		twopc_neighbors(tp, env, tp->msg.initiator) | me;
 	if (tp->msg.resize) {
@@ -977,14 +995,7 @@ static void twopc_reject_prepare(int from, const struct drbd_twopc_msg *msg,
 				 enum drbd_twopc_cmd cmd,
 				 struct drbd_twopc_actions *acts)
 {
-	const struct drbd_twopc_msg reply = {
-		.cmd = cmd,
-		.resize = msg->resize,
-		.initiator = msg->initiator,
-		.target = msg->target,
-		.volume = msg->volume,
-		.tid = msg->tid,
-	};
+	const struct drbd_twopc_msg reply = twopc_reply_msg(msg, cmd);
 
 	twopc_add_send(acts, drbd_node_mask(from), &reply);
 }
@@ -1004,12 +1015,15 @@ static void twopc_defer_prepare(int from, const struct drbd_twopc_msg *msg,
  * A diskless Primary relies on our quorum, and resumes I/O after an empty
  * transaction. Our vote could overtake the P_STATE that reports the loss of
  * quorum. Our own empty transaction follows that packet, so it goes first.
+ * The one for a lost peer is queued with the state change and may run earlier,
+ * but another one becomes due when the state worker has sent the packet.
  */
 static bool twopc_vote_too_early(const struct drbd_twopc_env *env,
 				 const struct drbd_twopc_msg *msg)
 {
-	return env->empty_pending && !env->quorate && env->have_disk &&
-	       !env->primary && drbd_twopc_is_empty(msg) &&
+	return (env->empty_pending || env->effects_pending) &&
+	       !env->quorate && env->have_disk && !env->primary &&
+	       drbd_twopc_is_empty(msg) &&
 	       env->primary_peers & drbd_node_mask(msg->initiator);
 }
 
@@ -1132,13 +1146,9 @@ static void twopc_prepare_apply(const struct drbd_twopc *tp,
 			 twopc_neighbors(tp, env, msg->initiator);
 	const u64 *reachable = believe ? &end->reachable_nodes : NULL;
 	u64 initiator = drbd_node_mask(msg->initiator);
-	u64 joining = 0;
+	u64 joining = twopc_kept_members(env, msg);
 	u64 primaries;
 
-	if (drbd_twopc_is_connect(msg))
-		joining = initiator | drbd_node_mask(msg->target);
-	else if (drbd_twopc_is_disconnect(msg))
-		joining = env->members;
 	*apply = (struct drbd_twopc_apply) {
 		.scope = tp->scope,
 		.members = drbd_twopc_members(env->members, reachable, joining),
@@ -1160,6 +1170,7 @@ static void twopc_prepare_apply(const struct drbd_twopc *tp,
 	 * Primaries that have lost each other, the first to commit wins.
 	 */
 	primaries = twopc_far_primaries(end, near | drbd_node_mask(tp->me));
+	apply->far_primary = primaries;
 	if (env->primary ? !drbd_twopc_is_connect(msg) : env->empty_pending)
 		primaries &= initiator;
 	apply->outdate = primaries;
@@ -1364,7 +1375,7 @@ void drbd_twopc_packet(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 /*
  * PREPARE could not be sent to @nodes, which then do not count as asked. If the
  * target of the change is among them, an initiator aborts. A resize is
- * retried, as it takes every reachable node for one that has the space.
+ * retried, because every reachable node must report its maximum size.
  */
 void drbd_twopc_send_failed(struct drbd_twopc *tp,
 			    const struct drbd_twopc_env *env, u64 nodes,

@@ -149,8 +149,8 @@ static unsigned int connect_delay_ms(unsigned int first_ms,
 }
 
 /*
- * The initiator's next step after a connect attempt. A Primary is only demoted
- * as a result if its I/O is suspended.
+ * The initiator's next step after a failed connect attempt. A Primary is only
+ * demoted as a result if its I/O is suspended.
  */
 struct drbd_twopc_connect_next
 drbd_twopc_after_connect(const struct drbd_twopc_connect_try *attempt)
@@ -159,10 +159,6 @@ drbd_twopc_after_connect(const struct drbd_twopc_connect_try *attempt)
 		.step = DRBD_TWOPC_CONNECT_AGAIN,
 	};
 
-	if (attempt->rv >= DRBD_SS_SUCCESS) {
-		next.step = DRBD_TWOPC_CONNECTED;
-		return next;
-	}
 	switch (attempt->rv) {
 	case DRBD_SS_TIMEOUT:
 	case DRBD_SS_CONCURRENT_ST_CHG:
@@ -192,7 +188,7 @@ drbd_twopc_after_connect(const struct drbd_twopc_connect_try *attempt)
 		break;
 	default:
 		next.step = DRBD_TWOPC_CONNECT_LOST;
-		return next;
+		break;
 	}
 	if (next.step == DRBD_TWOPC_CONNECT_AGAIN)
 		next.delay_ms = CONNECT_CONFLICT_MS;
@@ -298,5 +294,7 @@ void drbd_twopc_merge(struct drbd_twopc_reply *sum,
 	sum->reachable_nodes |= yes->reachable_nodes & DRBD_TWOPC_REAL_NODES;
 	sum->primary_nodes |= yes->primary_nodes & DRBD_TWOPC_REAL_NODES;
 	sum->weak_nodes |= yes->weak_nodes;
+	if (!yes->weak_nodes)
+		sum->incapable |= yes->primary_nodes & DRBD_TWOPC_REAL_NODES;
 	sum->max_size = min(sum->max_size, yes->size);
 }

@@ -78,13 +78,12 @@ struct drbd_twopc_primaries {
 };
 
 enum drbd_twopc_connect_step {
-	DRBD_TWOPC_CONNECTED,
 	DRBD_TWOPC_CONNECT_AGAIN,	/* keep the transport and retry */
 	DRBD_TWOPC_CONNECT_GIVE_UP,	/* send P_DISCONNECT */
 	DRBD_TWOPC_CONNECT_LOST,	/* treat as a network failure */
 };
 
-/* Result of a connect attempt, and the policies */
+/* Result of a failed connect attempt, and the policies */
 struct drbd_twopc_connect_try {
 	enum drbd_rv rv;
 	unsigned int failures;	/* in a row, before this attempt */
@@ -154,7 +153,8 @@ struct drbd_twopc_env {
 	u64 diskless;			/* option bitmap off, for some volume */
 	u64 up_to_date;			/* on some volume */
 	bool primary;
-	bool empty_pending;		/* an own empty transaction follows */
+	bool empty_pending;		/* our empty transaction is due */
+	bool effects_pending;		/* of a committed state change */
 	/* some volume has access to data that is not known to be stale */
 	bool data_access;
 	bool have_disk;			/* on some volume */

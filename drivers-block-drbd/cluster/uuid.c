@@ -39,8 +39,7 @@ noinline_for_stack void drbd_outdate_if_behind(struct drbd_device *dev)
 	chg.cause = "peer-uuids";
 	drbd_volume_uuid_env(dev, &env);
 	if (drbd_uuid_outdated_by(&dev->uuids, &env, dev->seen_by_peer))
-		st->s.dev[drbd_states_dev(st, dev->volume)].new.disk =
-			DRBD_D_OUTDATED;
+		drbd_req_state(dev)->new.disk = DRBD_D_OUTDATED;
 	if (dev->res->cluster.tp.state == DRBD_TWOPC_IDLE)
 		dev->seen_by_peer = 0;
 	drbd_change_end(&chg);
@@ -66,6 +65,29 @@ static bool drbd_uuid_overtaken(const struct drbd_uuids *ids,
 	       drbd_peer_has_uuid(creator->uuids, uuid);
 }
 
+/*
+ * Mask of the disks that adopt the UUID of another Primary, as they are not
+ * @weak for it, but have missed writes of this one. Only needed if no other
+ * disk has those writes and could reconcile them.
+ */
+static u64 drbd_uuid_false_equals(const struct drbd_uuids *ids,
+				  const struct drbd_uuid_env *env, u64 weak)
+{
+	u64 nodes = 0;
+	int n;
+
+	if (env->role != DRBD_ROLE_PRIMARY || env->disk != DRBD_D_UP_TO_DATE)
+		return 0;
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (env->peer[n].disk == DRBD_D_UP_TO_DATE)
+			return 0;
+		if (env->peer[n].configured && ids->slots[n].uuid &&
+		    !drbd_uuid_connected(&env->peer[n]))
+			nodes |= drbd_node_mask(n);
+	}
+	return nodes & ~weak;
+}
+
 static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 					u64 weak)
 {
@@ -73,22 +95,31 @@ static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 	struct drbd_states *st = &dev->res->st;
 	struct drbd_new_current_result r = { .views_only = true };
 	struct drbd_uuid_env env;
+	u64 behind;
 
 	spin_lock_irq(&st->lock);
 	drbd_volume_uuid_env(dev, &env);
+	/* Stay ahead of such disks, in a successor of the new generation. */
+	behind = drbd_uuid_false_equals(&dev->uuids, &env, weak);
 	if (drbd_uuid_overtaken(&dev->uuids, &env, uuid))
 		dev->md_dirty |= drbd_uuid_push_history(&dev->uuids, uuid);
 	else
-		drbd_uuid_received_new_current(&dev->uuids, &env, uuid, weak,
+		drbd_uuid_received_new_current(&dev->uuids, &env,
+					       behind ? get_random_u64() : uuid,
+					       weak | behind,
 					       pd->conn->in.dagtag.last,
 					       get_random_u64(), &r);
 	if (!r.views_only) {
-		drbd_uuid_set_exposed(&dev->uuids, dev->uuids.current_uuid,
-				      st->s.old.role);
+		drbd_uuid_push_history(&dev->uuids, uuid);
 		dev->uuids.creator = pd->conn->node_id;
 		dev->md_dirty = true;
 		dev->left_out = 0;
 	}
+	spin_unlock_irq(&st->lock);
+	if (r.outdate)
+		drbd_outdate_disk(dev, "peer-uuids");
+	/* Peers take our UUIDs as proof that the new one is on disk. */
+	drbd_md_sync(dev);
 	/*
 	 * Two Primaries rotate at the same time, and may have filled both data
 	 * streams. Their receivers would wait for each other to answer.
@@ -96,13 +127,11 @@ static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 	if (env.role == DRBD_ROLE_PRIMARY &&
 	    r.tell & drbd_node_mask(pd->conn->node_id)) {
 		r.tell &= ~drbd_node_mask(pd->conn->node_id);
+		spin_lock_irq(&st->lock);
 		pd->resync.todo |= DRBD_RESYNC_SEND_UUIDS;
 		drbd_resync_kick(pd, 0);
+		spin_unlock_irq(&st->lock);
 	}
-	spin_unlock_irq(&st->lock);
-	if (r.outdate)
-		drbd_outdate_disk(dev, "peer-uuids");
-	drbd_md_sync(dev);
 	drbd_send_uuids_to_nodes(dev, r.tell);
 }
 
@@ -115,13 +144,12 @@ static void drbd_set_exposed_uuid(struct drbd_device *dev, u64 uuid)
 
 static void drbd_set_peer_up_to_date(struct drbd_peer_device *pd)
 {
-	struct drbd_states *st = &pd->dev->res->st;
 	struct drbd_state_pd *sp;
 	struct drbd_change chg;
 
-	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	drbd_change_begin(&chg, &pd->dev->res->st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "peer-uuids";
-	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	sp = drbd_pd_state(pd);
 	if (sp)
 		sp->new.disk = DRBD_D_UP_TO_DATE;
 	drbd_change_end(&chg);
@@ -129,8 +157,9 @@ static void drbd_set_peer_up_to_date(struct drbd_peer_device *pd)
 
 /*
  * A disk that is not UpToDate ignores the new UUID of a diskless Primary. If
- * all did, that node would distrust them for good, even after its demotion.
- * Returns the mask of the peers that a Primary must send its UUIDs to.
+ * all did, distrust_peer() would keep them Consistent on that node for good,
+ * even after its demotion. So revert the exposed UUID, and accept the reported
+ * disk states. Returns the mask of the peers that a Primary must send UUIDs to.
  */
 static noinline_for_stack u64
 drbd_trust_peers_again(struct drbd_peer_device *pd, bool exposed)
@@ -156,7 +185,8 @@ drbd_trust_peers_again(struct drbd_peer_device *pd, bool exposed)
 			same |= drbd_node_mask(n);
 		/* Beside a Primary, only a handshake makes it UpToDate. */
 		if (same & drbd_node_mask(n) && env.role == DRBD_ROLE_PRIMARY &&
-		    pd->state.disk == DRBD_D_CONSISTENT)
+		    (pd->state.disk == DRBD_D_CONSISTENT ||
+		     pd->state.disk == DRBD_D_OUTDATED))
 			drbd_transport_abort(conn->transport);
 		if (env.peer[n].disk == DRBD_D_CONSISTENT &&
 		    pd->state.disk == DRBD_D_UP_TO_DATE)
@@ -183,6 +213,47 @@ void drbd_uuids_reevaluate_state(struct drbd_peer_device *pd, bool exposed)
 	drbd_resync_request_recheck(pd->dev);
 }
 
+/*
+ * The peer's disk state went @from one @to another. If a suspended Primary
+ * waits for the data on that disk, only a handshake can make it UpToDate.
+ */
+void drbd_reconnect_if_attached_outdated(struct drbd_peer_device *pd,
+					 enum drbd_disk from, enum drbd_disk to)
+{
+	struct drbd_device *dev = pd->dev;
+
+	if (from != DRBD_D_NEGOTIATING || to != DRBD_D_OUTDATED)
+		return;
+	guard(spinlock_irq)(&dev->res->st.lock);
+	if (dev->res->st.s.old.role == DRBD_ROLE_PRIMARY &&
+	    drbd_req_disk(dev) == DRBD_D_DISKLESS && drbd_req_suspended(dev) &&
+	    !drbd_io_state(dev)->accessible && pd->uuids_valid &&
+	    drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.exposed))
+		drbd_transport_abort(pd->conn->transport);
+}
+
+/*
+ * Has a new volume gone ahead without the peer's disk, by an attach or by a
+ * generation that a diskless Primary has started? @repl is our replication
+ * state before the peer's latest P_STATE.
+ */
+bool drbd_new_volume_missed_peer(struct drbd_peer_device *pd,
+				 enum drbd_repl repl)
+{
+	struct drbd_device *dev = pd->dev;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	if (repl != DRBD_R_OFF)
+		return false;
+	if (drbd_req_disk(dev) >= DRBD_D_NEGOTIATING)
+		return pd->state.disk >= DRBD_D_NEGOTIATING;
+	return dev->res->st.s.old.role == DRBD_ROLE_PRIMARY &&
+	       pd->state.disk == DRBD_D_UP_TO_DATE && pd->uuids_valid &&
+	       !drbd_uuid_unset(dev->uuids.exposed) &&
+	       !drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.exposed);
+}
+
 /* Our UUIDs must not change during a handshake with another peer. */
 static bool drbd_wait_uuids_unfrozen(struct drbd_peer_device *pd)
 {
@@ -206,6 +277,22 @@ bool drbd_peer_uuids_expected(struct drbd_connection *conn, bool *connecting)
 	 */
 	guard(mutex)(&conn->res->cluster.mutex);
 	return drbd_twopc_connects(&conn->res->cluster.tp, conn->node_id);
+}
+
+/*
+ * A diskless peer does not announce each UUID that it follows, and our history
+ * is finite. So an unknown UUID is only newer than the generation that we had
+ * when it arrived. If the peer takes it back, a Consistent @disk may go on.
+ */
+static void drbd_note_peer_ahead(struct drbd_peer_device *pd,
+				 enum drbd_disk disk)
+{
+	const struct drbd_uuids *ids = &pd->dev->uuids;
+	bool ahead = drbd_uuid_is_behind(ids, pd->uuids.current_uuid);
+
+	if (pd->ahead_of && !ahead && disk == DRBD_D_CONSISTENT)
+		drbd_cluster_queue_empty_twopc(pd->dev->res);
+	pd->ahead_of = ahead ? ids->current_uuid : 0;
 }
 
 /* Handle P_CURRENT_UUID. @weak is the mask of nodes that miss the writes. */
@@ -240,6 +327,7 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 	pd->hs_outdate |= !!(todo & DRBD_RECV_OUTDATE_CONNECT);
 	if (todo & DRBD_RECV_OUTDATE)
 		dev->seen_by_peer = uuid;
+	drbd_note_peer_ahead(pd, env.disk);
 	spin_unlock_irq(&st->lock);
 	if (todo & DRBD_RECV_FORK)
 		return -EAGAIN;
@@ -288,9 +376,8 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 					  bool connecting, bool *flush)
 {
 	struct drbd_device *dev = pd->dev;
-	struct drbd_states *st = &dev->res->st;
+	struct drbd_state_dev *sd = drbd_req_state(dev);
 	int node = pd->conn->node_id;
-	int d = drbd_states_dev(st, dev->volume);
 	struct drbd_uuid_recv_ctx ctx = { .last = pd->uuids.current_uuid };
 	struct drbd_uuid_env env;
 	struct drbd_state_pd *sp;
@@ -313,17 +400,17 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 	    got->flags & DRBD_UUID_FLAG_NEW_DATAGEN)
 		pd->questions.n = 0;
 	pd->hs_uuids = true;
-	sp = drbd_states_pd(st, node, dev->volume);
-	if (!sp || d < 0)
+	sp = drbd_pd_state(pd);
+	if (!sp)
 		return 0;
 	/*
-	 * The peer may have got our generation from a third node. A write must
-	 * not miss it between the comparison and the end of the handshake.
+	 * The peer may have got our current UUID from a third node. It misses
+	 * writes until it is Connected, so the next one must rotate the UUID.
 	 */
 	if (connecting && env.role == DRBD_ROLE_PRIMARY &&
 	    drbd_uuid_equal(got->current_uuid, dev->uuids.exposed))
-		st->s.dev[d].old.want_new_uuid = true;
-	ctx.due = st->s.dev[d].old.want_new_uuid;
+		sd->old.want_new_uuid = true;
+	ctx.due = sd->old.want_new_uuid;
 	ctx.two_primaries = pd->conn->conf.two_primaries;
 	ctx.twopc = dev->res->cluster.tp.state != DRBD_TWOPC_IDLE;
 	ctx.stable_source =
@@ -331,8 +418,7 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 					ctx.two_primaries ? ~0ULL : 0);
 	ctx.reconcile = sp->old.reconcile_running;
 	ctx.reported = pd->state.disk;
-	ctx.crashed = st->s.dev[d].old.crashed_primary ||
-		      st->s.dev[d].old.primary_lost_quorum;
+	ctx.crashed = sd->old.crashed_primary || sd->old.primary_lost_quorum;
 	if (pd->uuids.flags & DRBD_UUID_FLAG_GOT_STABLE &&
 	    !pd->uuids.dirty_bits && !connecting && !dev->outdated)
 		sp->old.got_stable = true;
@@ -421,13 +507,14 @@ static void drbd_detect_finished_resyncs(struct drbd_peer_device *pd)
 	if (resynced)
 		drbd_forget_outdated_peers(dev, resynced);
 	/* No need to echo this to the sender, unless slots were copied. */
-	if (moves->changed || moves->clear || moves->nr_copies)
+	if (moves->notify_peers)
 		drbd_send_uuids_to_nodes(dev, moves->nr_copies ?
 					 ~0ULL : ~drbd_node_mask(from));
 }
 
-/* Do both nodes replicate one Primary, which has their generation? */
-static bool drbd_follow_same_primary(const struct drbd_uuid_env *env, int node)
+/* Do both nodes replicate one Primary, which has @disk and their generation? */
+static bool drbd_follow_same_primary(const struct drbd_uuid_env *env, int node,
+				     enum drbd_disk disk)
 {
 	const struct drbd_peer_uuids *view = env->peer[node].uuids;
 	u64 primaries = drbd_uuid_authoritative(env);
@@ -438,9 +525,55 @@ static bool drbd_follow_same_primary(const struct drbd_uuid_env *env, int node)
 	    view->flags & (DRBD_UUID_FLAG_STABLE | DRBD_UUID_FLAG_SYNC_TARGET))
 		return false;
 	primary = &env->peer[__ffs64(primaries)];
-	return primary->disk == DRBD_D_UP_TO_DATE && primary->uuids &&
+	return primary->disk == disk && primary->uuids &&
 	       drbd_uuid_equal(primary->uuids->current_uuid,
 			       view->current_uuid);
+}
+
+/*
+ * A resync leaves bits for the nodes that were not connected during it. Below a
+ * diskless Primary, no disk vouches that they are obsolete. But unless the peer
+ * is known to have missed a write, a recheck is enough, and keeps it UpToDate.
+ */
+static bool drbd_recheck_suffices(struct drbd_peer_device *pd,
+				  const struct drbd_uuid_env *env)
+{
+	struct drbd_device *dev = pd->dev;
+	u64 missed = dev->crash_owed | dev->orphaned | dev->left_out;
+	int node = pd->conn->node_id;
+
+	return pd->conn->link.version >= 120 && !pd->resync.recheck.differs &&
+	       pd->state.disk == DRBD_D_UP_TO_DATE &&
+	       drbd_uuid_equal(pd->uuids.current_uuid,
+			       dev->uuids.current_uuid) &&
+	       drbd_follow_same_primary(env, node, DRBD_D_DISKLESS) &&
+	       !(missed & drbd_node_mask(node)) &&
+	       !drbd_net_ops->missed_write(dev, node);
+}
+
+/*
+ * A sync target reports the current UUID of its source, and the peer can only
+ * tell by our bitmap UUID for it what the disk really has. If the peer's bitmap
+ * starts at our real generation, name that one instead of an older one that
+ * the peer no longer tracks. Our bits stay.
+ */
+static bool drbd_name_real_generation(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	u64 real = dev->uuids.current_uuid;
+	int node = pd->conn->node_id;
+
+	if (pd->hs.d.strategy != DRBD_TARGET_SET_BITMAP ||
+	    !(pd->told.flags & DRBD_UUID_FLAG_SYNC_TARGET) ||
+	    !drbd_uuid_equal(pd->told.current_uuid, pd->uuids.current_uuid) ||
+	    drbd_uuid_unset(real) ||
+	    !drbd_uuid_equal(pd->uuids.bitmap[dev->res->node_id], real) ||
+	    drbd_uuid_equal(dev->uuids.slots[node].uuid, real))
+		return false;
+	drbd_uuid_replace_slot(&dev->uuids, node, real,
+			       dev->uuids.slots[node].dagtag);
+	dev->md_dirty = true;
+	return true;
 }
 
 /*
@@ -449,7 +582,7 @@ static bool drbd_follow_same_primary(const struct drbd_uuid_env *env, int node)
  * crashed Primary brings its own resync, bits from before our start must not
  * win a tie, and two copies of the same Primary's disk are equal. Or they show
  * that a claim is missing. Returns true if the handshake must be repeated with
- * other flags.
+ * other flags or another bitmap UUID.
  */
 bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 {
@@ -459,6 +592,8 @@ bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 	u64 flags;
 
 	guard(spinlock_irq)(&dev->res->st.lock);
+	if (drbd_name_real_generation(pd))
+		return true;
 	drbd_volume_uuid_env(dev, &env);
 	/*
 	 * The peer has lost a Primary that we still follow, so it must not be
@@ -470,10 +605,13 @@ bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 		drbd_oos_update_peer(dev, node, 0, SECTOR_SIZE, true);
 		return drbd_oos_from_writes(dev, node);
 	}
-	if (pd->hs.d.rule != DRBD_RULE_LOST_QUORUM || !env.peer[node].uuids ||
-	    env.disk != pd->state.disk)
+	if (!env.peer[node].uuids)
 		return false;
 	flags = drbd_volume_uuid_flags(pd);
+	pd->no_claim = drbd_recheck_suffices(pd, &env);
+	if (pd->hs.d.rule != DRBD_RULE_LOST_QUORUM ||
+	    env.disk != pd->state.disk)
+		return flags != drbd_volume_uuid_flags(pd);
 	if (pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY ||
 	    (pd->hs.d.strategy == DRBD_SOURCE_IF_BOTH_FAILED &&
 	     pd->uuids.flags & DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM &&
@@ -483,7 +621,7 @@ bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 		if (pd->uuids.dirty_bits)
 			dev->synced &= ~drbd_node_mask(node);
 	} else if (!pd->resync.recheck.differs &&
-		   drbd_follow_same_primary(&env, node)) {
+		   drbd_follow_same_primary(&env, node, DRBD_D_UP_TO_DATE)) {
 		drbd_bm_mark_obsolete(dev, drbd_node_mask(node));
 	}
 	return flags != drbd_volume_uuid_flags(pd);
@@ -493,18 +631,17 @@ static void drbd_check_after_connect(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
 	struct drbd_state_pd *sp;
-	bool due = false;
-	bool connected;
-	int d;
+	bool connected, due;
 
 	spin_lock_irq(&st->lock);
-	d = drbd_states_dev(st, pd->dev->volume);
-	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	sp = drbd_pd_state(pd);
 	connected = sp && pd->detect_due;
-	if (connected)
-		due = pd->uuids_valid && sp->old.repl == DRBD_R_ESTABLISHED &&
-		      st->s.dev[d].old.disk >= DRBD_D_OUTDATED;
+	due = connected && pd->uuids_valid &&
+	      sp->old.repl == DRBD_R_ESTABLISHED &&
+	      drbd_req_state(pd->dev)->old.disk >= DRBD_D_OUTDATED;
 	pd->detect_due = false;
+	if (connected)
+		pd->no_claim = false;
 	spin_unlock_irq(&st->lock);
 	if (due)
 		drbd_detect_finished_resyncs(pd);
@@ -527,7 +664,10 @@ void drbd_handshake_applied(struct drbd_resource *res)
 	}
 }
 
-/* Other disks skip the sync too, but may report that only after a write. */
+/*
+ * All peers skip the initial sync, but their P_STATE may only arrive after the
+ * first write. Replicate to them although they still count as Inconsistent.
+ */
 static void drbd_replicate_to_all_peers(struct drbd_device *dev)
 {
 	struct drbd_states *st = &dev->res->st;
@@ -554,7 +694,7 @@ static void drbd_volume_skip_initial_sync(struct drbd_peer_device *pd)
 	struct drbd_state_pd *sp;
 	struct drbd_change chg;
 	u64 diskless = 0;
-	int d, node;
+	int node;
 
 	if (drbd_get_ldev(dev)) {
 		if (drbd_volume_clear_bitmap(dev))
@@ -567,10 +707,9 @@ static void drbd_volume_skip_initial_sync(struct drbd_peer_device *pd)
 	drbd_uuid_set_current(&dev->uuids, pd->uuids.current_uuid, env.role);
 	drbd_uuid_set_slot(&dev->uuids, pd->conn->node_id, 0, 0);
 	dev->md_dirty = true;
-	d = drbd_states_dev(st, dev->volume);
-	sp = drbd_states_pd(st, pd->conn->node_id, dev->volume);
+	sp = drbd_pd_state(pd);
 	if (sp) {
-		st->s.dev[d].new.disk = DRBD_D_UP_TO_DATE;
+		drbd_req_state(dev)->new.disk = DRBD_D_UP_TO_DATE;
 		sp->new.disk = DRBD_D_UP_TO_DATE;
 	}
 	drbd_change_end(&chg);
@@ -687,11 +826,11 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
  */
 
 /*
- * Get the masks of the peers to tell. Returns -1 if one must be disconnected
+ * Get the masks of the peers to tell. Returns false if one must be disconnected
  * first; only the @shortcut for new disks allows Established peers.
  */
-static int drbd_new_uuid_select_peers(struct drbd_device *dev, bool shortcut,
-				      u64 *all, u64 *diskful)
+static bool drbd_new_uuid_select_peers(struct drbd_device *dev, bool shortcut,
+				       u64 *all, u64 *diskful)
 {
 	const struct drbd_state_vector *s = &dev->res->st.s;
 	int d = drbd_states_dev(&dev->res->st, dev->volume);
@@ -708,12 +847,12 @@ static int drbd_new_uuid_select_peers(struct drbd_device *dev, bool shortcut,
 		if (sp->old.repl == DRBD_R_OFF)
 			continue;
 		if (!shortcut || sp->old.repl != DRBD_R_ESTABLISHED)
-			return -1;
+			return false;
 		*all |= node;
 		if (sp->old.disk >= DRBD_D_INCONSISTENT)
 			*diskful |= node;
 	}
-	return 0;
+	return true;
 }
 
 static void drbd_new_uuid_rotate(struct drbd_device *dev, const u64 *random,
@@ -804,7 +943,7 @@ int drbd_force_new_current_uuid(struct drbd_cmd *cmd,
 	spin_lock_irq(&st->lock);
 	shortcut = special && drbd_uuid_equal(dev->uuids.current_uuid,
 					      DRBD_UUID_JUST_CREATED);
-	if (drbd_new_uuid_select_peers(dev, shortcut, &all, &diskful))
+	if (!drbd_new_uuid_select_peers(dev, shortcut, &all, &diskful))
 		rv = DRBD_ERR_CONNECTED;
 	else if (parms->force_resync && !shortcut)
 		rv = DRBD_ERR_INVALID_REQUEST;
@@ -851,8 +990,8 @@ out:
  * present and none has had newer data, the disk cannot have missed a write.
  *
  * The metadata alone does not prove that, because the newer disk may have been
- * replaced, invalidated or forgotten. So the node must have been watching ever
- * since its disk was good.
+ * replaced, invalidated or forgotten. So this node must have been running, and
+ * tracking its peers' disks, ever since its own was at least Consistent.
  */
 
 /*
@@ -886,6 +1025,7 @@ static bool drbd_peer_is_blank(struct drbd_device *dev, int node,
 	       pd && drbd_uuid_unset(pd->uuids.current_uuid);
 }
 
+/* Track in @dev->rivals which nodes have a disk that could get newer data. */
 static void drbd_update_rivals(struct drbd_device *dev, unsigned int d)
 {
 	struct drbd_states *st = &dev->res->st;
@@ -1082,16 +1222,16 @@ drbd_resync_request_get_source(struct drbd_device *dev, bool *remind)
 
 /*
  * With equal UUIDs, protocol 118 only resyncs an Inconsistent disk. Without
- * bits, the comparison makes the disk UpToDate instead.
+ * bits, the comparison makes the disk UpToDate instead. Returns false if the
+ * change is refused; the Outdated disk might then be chosen as the source.
  */
-static void drbd_resync_request_invalidate(struct drbd_peer_device *pd)
+static bool drbd_resync_request_invalidate(struct drbd_peer_device *pd)
 {
 	struct drbd_device *dev = pd->dev;
-	struct drbd_states *st = &dev->res->st;
 	const struct drbd_state_pd *sp;
 	struct drbd_change chg;
 
-	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	drbd_change_begin(&chg, &dev->res->st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "resync-request";
 	sp = drbd_pd_state(pd);
 	if (sp && sp->old.repl == DRBD_R_ESTABLISHED &&
@@ -1099,11 +1239,12 @@ static void drbd_resync_request_invalidate(struct drbd_peer_device *pd)
 	    (sp->oos_bits || pd->uuids.dirty_bits) &&
 	    drbd_req_disk(dev) == DRBD_D_OUTDATED &&
 	    drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.current_uuid))
-		st->s.dev[drbd_states_dev(st, dev->volume)].new.disk =
-			DRBD_D_INCONSISTENT;
-	drbd_change_end(&chg);
+		drbd_req_state(dev)->new.disk = DRBD_D_INCONSISTENT;
+	if (drbd_change_end(&chg) < DRBD_SS_SUCCESS)
+		return false;
 	drbd_md_sync(dev);
 	drbd_send_current_state(pd);
+	return true;
 }
 
 void drbd_resync_request_work(struct work_struct *work)
@@ -1120,9 +1261,8 @@ void drbd_resync_request_work(struct work_struct *work)
 		drbd_info(pd, "asking for a resync\n");
 		if (drbd_conn_is_84(pd->conn)) {
 			drbd_84_request_resync(pd);
-		} else {
-			if (pd->conn->link.version < 119 && !remind)
-				drbd_resync_request_invalidate(pd);
+		} else if (pd->conn->link.version >= 119 || remind ||
+			   drbd_resync_request_invalidate(pd)) {
 			/* The peer decides by the disk state that it knows. */
 			if (READ_ONCE(pd->told_disk) == DRBD_D_UP_TO_DATE)
 				drbd_send_current_state(pd);

@@ -41,12 +41,12 @@ static enum drbd_write_order drbd_write_order_select(struct drbd_resource *res)
 	xa_for_each(&res->devices, i, dev) {
 		const struct drbd_disk_conf *conf = &dev->disk_conf;
 
-		if (!dev->backing)
+		if (!dev->backing || drbd_disk_flushes(conf))
 			continue;
-		if (order == DRBD_ORDER_FLUSH && !drbd_disk_flushes(conf))
-			order = DRBD_ORDER_DRAIN;
-		if (order == DRBD_ORDER_DRAIN && !conf->disk_drain)
+		if (!conf->disk_drain)
 			order = DRBD_ORDER_NONE;
+		else if (order == DRBD_ORDER_FLUSH)
+			order = DRBD_ORDER_DRAIN;
 	}
 	rcu_read_unlock();
 	return order;
@@ -80,8 +80,9 @@ static void drbd_handle_flush_error(struct drbd_peer_device *pd, int err)
 	drbd_err_ratelimited(dev, "local disk FLUSH FAILED with status %d\n",
 			     err);
 	/*
-	 * An abandoned disk keeps these writes in its activity log, so the next
-	 * attach resyncs them. For those of an 8.4 peer, see guarantees.rst.
+	 * After a forced detach or disk-timeout, these writes stay in the
+	 * activity log, so the next attach resyncs them. For those of an 8.4
+	 * peer, see guarantees.rst.
 	 */
 	if (READ_ONCE(dev->backing->fail_tracked))
 		return;
@@ -174,8 +175,8 @@ static bool drbd_epoch_flush_early(struct drbd_connection *conn)
 }
 
 /*
- * Start the writes of the epoch that has its turn. If it has ended, or is to be
- * confirmed early, drain and flush it as needed; then go on to the next one.
+ * Start the writes of the epoch &drbd_incoming.writing. If it has ended, or
+ * P_CONFIRM_STABLE is wanted, drain and flush it as needed, and move on.
  * Returns 1 if the caller must call drbd_epoch_flush(), else 0 or -EPROTO.
  */
 static int drbd_epochs_advance(struct drbd_connection *conn)
@@ -276,7 +277,7 @@ void drbd_incoming_work(struct work_struct *work)
 	blk_finish_plug(&plug);
 }
 
-/* Pass on the I/O that the receiver has collected, before it waits. */
+/* Queue and start the receiver's batch of writes. Called before it waits. */
 void drbd_incoming_commit(struct drbd_connection *conn)
 {
 	if (list_empty(&conn->in.batch)) {
@@ -516,50 +517,50 @@ int drbd_send_neg_ack(struct drbd_peer_device *pd, u32 number, u64 sector,
 				0);
 }
 
-static u64 drbd_sync_target_mask(struct drbd_device *dev)
+/* The resyncs of a device, as far as they affect a peer ack */
+struct drbd_resync_peers {
+	u64 targets;		/* mask of the nodes that resync from us */
+	/* slot of the running resync's source, or else of the paused ones */
+	u32 source_slots;
+	/*
+	 * Slots whose bits may stand for a newer write, so that the peer ack of
+	 * an older one must not clear them: those of our sync sources, and with
+	 * two Primaries all but those of @targets, which track such writes too.
+	 */
+	u32 kept_slots;
+};
+
+static struct drbd_resync_peers drbd_resync_peers_of(struct drbd_device *dev,
+						     bool two_primaries)
 {
-	struct drbd_state_vector *s = &dev->res->st.s;
+	const struct drbd_state_vector *s = &dev->res->st.s;
 	int d = drbd_states_dev(&dev->res->st, dev->volume);
+	struct drbd_resync_peers peers = {};
+	bool running = false;
 	unsigned int c;
-	u64 nodes = 0;
-
-	for (c = 0; d >= 0 && c < s->nconn; c++) {
-		int node = s->conn[c].node_id;
-		struct drbd_peer_device *pd = drbd_device_peer(dev, node);
-
-		if (pd &&
-		    drbd_resync_peer_is_target(drbd_state_pd(s, d, c)->old.repl,
-					       pd->last_conn))
-			nodes |= drbd_node_mask(node);
-	}
-	return nodes;
-}
-
-/*
- * The slots whose bits may stand for a newer write, so that the peer ack of an
- * older one must leave them: those of our sync sources, and with two Primaries
- * all but those of our sync targets, which keep track of such writes too.
- */
-static u32 drbd_peer_ack_kept_slots(struct drbd_peer_device *pd, u64 targets)
-{
-	struct drbd_device *dev = pd->dev;
-	struct drbd_state_vector *s = &dev->res->st.s;
-	int d = drbd_states_dev(&dev->res->st, dev->volume);
-	unsigned int c;
-	u32 slots = 0;
 
 	for (c = 0; d >= 0 && c < s->nconn; c++) {
 		enum drbd_repl repl = drbd_state_pd(s, d, c)->old.repl;
 		int node = s->conn[c].node_id;
-		int slot = dev->uuids.slots[node].bitmap_index;
+		struct drbd_peer_device *pd = drbd_device_peer(dev, node);
+		int index = dev->uuids.slots[node].bitmap_index;
+		u32 slot = drbd_bm_slot_mask(index);
 
+		if (pd && drbd_resync_peer_is_target(repl, pd->last_conn))
+			peers.targets |= drbd_node_mask(node);
+		else if (two_primaries)
+			peers.kept_slots |= slot;
 		if (drbd_repl_is_target(repl) || repl == DRBD_R_WF_BITMAP_T ||
-		    repl == DRBD_R_STARTING_SYNC_T ||
-		    (pd->conn->conf.two_primaries &&
-		     !(targets & drbd_node_mask(node))))
-			slots |= drbd_bm_slot_mask(slot);
+		    repl == DRBD_R_STARTING_SYNC_T)
+			peers.kept_slots |= slot;
+		if (!running && repl == DRBD_R_SYNC_TARGET) {
+			peers.source_slots = slot;
+			running = true;
+		} else if (!running && repl == DRBD_R_PAUSED_SYNC_T) {
+			peers.source_slots |= slot;
+		}
 	}
-	return slots;
+	return peers;
 }
 
 /* A queued P_OUT_OF_SYNC */
@@ -645,6 +646,7 @@ static bool drbd_peer_req_same_disk(const struct drbd_peer_req *req)
 			       req->ex.incarnation == log->incarnation);
 }
 
+/* Compare UUIDs again with the peers that a late peer ack leaves out. */
 static void drbd_compare_left_out(struct drbd_device *dev, u64 nodes)
 {
 	int d = drbd_states_dev(&dev->res->st, dev->volume);
@@ -683,29 +685,7 @@ static void drbd_note_left_out(struct drbd_device *dev, u64 nodes)
 	}
 }
 
-/* The slot of the source of the running resync, or else of the paused ones */
-static u32 drbd_sync_source_slots(struct drbd_device *dev)
-{
-	const struct drbd_state_vector *s = &dev->res->st.s;
-	int d = drbd_states_dev(&dev->res->st, dev->volume);
-	unsigned int c;
-	u32 slots = 0;
-
-	for (c = 0; d >= 0 && c < s->nconn; c++) {
-		enum drbd_repl repl = drbd_state_pd(s, d, c)->old.repl;
-		int slot = dev->uuids.slots[s->conn[c].node_id].bitmap_index;
-
-		if (repl == DRBD_R_SYNC_TARGET)
-			return drbd_bm_slot_mask(slot);
-		if (repl == DRBD_R_PAUSED_SYNC_T)
-			slots |= drbd_bm_slot_mask(slot);
-	}
-	return slots;
-}
-
-/*
- * The last result of drbd_peer_ack_plan(); valid while the state lock is held.
- */
+/* The last result of drbd_peer_ack_plan(); valid under the state lock */
 struct drbd_plan_cache {
 	const struct drbd_device *dev;
 	struct drbd_received_write write;
@@ -720,9 +700,10 @@ static void drbd_peer_req_update_bitmap(struct drbd_peer_req *req, bool acked,
 					u64 nodes,
 					struct drbd_plan_cache *cache)
 {
+	struct drbd_connection *conn = req->pd->conn;
 	struct drbd_device *dev = req->pd->dev;
 	const struct drbd_received_write write = {
-		.sender = req->pd->conn->node_id,
+		.sender = conn->node_id,
 		.has_disk = drbd_peer_req_same_disk(req),
 		.failed = req->failed,
 		.replaced = req->flags & DRBD_PEER_REQ_REPLACED,
@@ -735,7 +716,8 @@ static void drbd_peer_req_update_bitmap(struct drbd_peer_req *req, bool acked,
 	if (cache->dev != dev || cache->write.has_disk != write.has_disk ||
 	    cache->write.failed != write.failed ||
 	    cache->write.replaced != write.replaced) {
-		u64 targets = drbd_sync_target_mask(dev);
+		struct drbd_resync_peers peers =
+			drbd_resync_peers_of(dev, conn->conf.two_primaries);
 
 		cache->dev = dev;
 		cache->write = write;
@@ -745,22 +727,28 @@ static void drbd_peer_req_update_bitmap(struct drbd_peer_req *req, bool acked,
 			drbd_compare_left_out(dev, nodes);
 		}
 		drbd_bm_slot_to_node_map(dev, slot_node);
-		drbd_peer_ack_plan(&write, nodes & ~dev->forgotten, targets,
-				   slot_node, dev->bm.layout.slots, plan);
-		plan->clear &= ~drbd_peer_ack_kept_slots(req->pd, targets);
+		drbd_peer_ack_plan(&write, nodes & ~dev->forgotten,
+				   peers.targets, slot_node,
+				   dev->bm.layout.slots, plan);
+		plan->clear &= ~peers.kept_slots;
 		/*
 		 * Our source lacks the write, so its other targets may lose it
 		 * again, and one of them may finish this resync in its place.
 		 */
-		if (plan->set && plan->set & drbd_sync_source_slots(dev)) {
+		if (plan->set & peers.source_slots) {
 			plan->set = DRBD_BM_ALL_SLOTS;
 			plan->clear = 0;
 		}
 	}
 	if (plan->set | plan->clear)
-		set = drbd_oos_update(dev, plan->set, plan->clear, req->sector,
-				      req->bytes).set;
+		set = drbd_oos_update_by(dev, conn->node_id, plan->set,
+					 plan->clear, req->sector,
+					 req->bytes).set;
 	drbd_device_bits_set(dev, set);
+	/* A diskless sender may have got its slot only after this write. */
+	if (!nodes && req->flags & DRBD_PEER_REQ_MARK_OUT_OF_SYNC)
+		drbd_oos_update_peer(dev, conn->node_id, req->sector,
+				     req->bytes, true);
 	for (node = 0; plan->tell && node < DRBD_NODES; node++) {
 		if (plan->tell & drbd_node_mask(node))
 			drbd_peer_req_queue_out_of_sync(req, node);
@@ -841,6 +829,27 @@ void drbd_incoming_drain(struct drbd_connection *conn)
 }
 
 /*
+ * Free the writes of the diskless @dev that still wait for a peer ack. None
+ * comes if they were the last ones sent to us and have failed.
+ */
+void drbd_peer_writes_forget(struct drbd_device *dev)
+{
+	struct drbd_peer_req *req, *next;
+	struct drbd_connection *conn;
+	unsigned long node;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	xa_for_each(&dev->res->connections, node, conn) {
+		list_for_each_entry_safe(req, next, &conn->in.order, order) {
+			if (req->pd->dev == dev &&
+			    req->stage == DRBD_PEER_REQ_WAIT_PEER_ACK)
+				drbd_peer_req_free(req);
+		}
+	}
+}
+
+/*
  * Before sending the bitmap to a new resync target, set the bits of all writes
  * from the Primary @node that have no peer ack yet.
  */
@@ -861,13 +870,19 @@ void drbd_peer_writes_set_oos(struct drbd_resource *res, int node, int volume)
 	}
 }
 
-/*
- * Mask of the nodes with completed writes in the range that have no peer ack
- * yet. With @replace, mark these writes: a resync write is about to overwrite
- * them. Uncompleted ones wait for the resync write.
- */
-u64 drbd_peer_writes_in_range(struct drbd_device *dev, u64 sector, u32 bytes,
-			      bool replace)
+/* Is @req a completed write in this range that still has no peer ack? */
+static bool drbd_peer_req_done_in(const struct drbd_peer_req *req,
+				  struct drbd_device *dev, u64 sector,
+				  u32 bytes)
+{
+	return req->pd->dev == dev &&
+	       req->stage == DRBD_PEER_REQ_WAIT_PEER_ACK &&
+	       req->sector < sector + (bytes >> SECTOR_SHIFT) &&
+	       sector < req->sector + (req->bytes >> SECTOR_SHIFT);
+}
+
+/* Mask of the nodes with completed writes in the range that lack a peer ack */
+u64 drbd_peer_writes_in_range(struct drbd_device *dev, u64 sector, u32 bytes)
 {
 	struct drbd_connection *conn;
 	struct drbd_peer_req *req;
@@ -878,15 +893,30 @@ u64 drbd_peer_writes_in_range(struct drbd_device *dev, u64 sector, u32 bytes,
 
 	xa_for_each(&dev->res->connections, node, conn) {
 		list_for_each_entry(req, &conn->in.order, order) {
-			if (req->pd->dev != dev ||
-			    req->stage != DRBD_PEER_REQ_WAIT_PEER_ACK ||
-			    req->sector >= sector + (bytes >> SECTOR_SHIFT) ||
-			    sector >= req->sector + (req->bytes >> SECTOR_SHIFT))
-				continue;
-			nodes |= drbd_node_mask(node);
-			if (replace)
-				req->flags |= DRBD_PEER_REQ_REPLACED;
+			if (drbd_peer_req_done_in(req, dev, sector, bytes))
+				nodes |= drbd_node_mask(node);
 		}
 	}
 	return nodes;
+}
+
+/*
+ * A resync write is about to overwrite the completed peer writes in this range,
+ * so their peer ack must clear no bits. Uncompleted ones wait for that write.
+ */
+void drbd_peer_writes_mark_replaced(struct drbd_device *dev, u64 sector,
+				    u32 bytes)
+{
+	struct drbd_connection *conn;
+	struct drbd_peer_req *req;
+	unsigned long node;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	xa_for_each(&dev->res->connections, node, conn) {
+		list_for_each_entry(req, &conn->in.order, order) {
+			if (drbd_peer_req_done_in(req, dev, sector, bytes))
+				req->flags |= DRBD_PEER_REQ_REPLACED;
+		}
+	}
 }

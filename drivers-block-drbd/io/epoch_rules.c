@@ -44,13 +44,13 @@ u32 drbd_epoch_add(struct drbd_epoch *epoch, u32 size)
 }
 
 /*
- * Close the epoch if the write just added filled it. @batch is set for discard
- * and write-zeroes; @protocol is that of a peer that gets the write.
+ * Close the epoch if the write just added filled it. @discard is also set for
+ * write-zeroes; @protocol is that of a peer that gets the write.
  */
-bool drbd_epoch_limit(struct drbd_epoch *epoch, u32 max_epoch_size, bool batch,
-		      unsigned int protocol)
+bool drbd_epoch_limit(struct drbd_epoch *epoch, u32 max_epoch_size,
+		      bool discard, unsigned int protocol)
 {
-	if (batch && protocol < PROTO_CONFIRM_STABLE)
+	if (discard && protocol < PROTO_CONFIRM_STABLE)
 		max_epoch_size = 1;
 	return epoch->writes >= max_epoch_size && drbd_epoch_close(epoch);
 }
@@ -74,6 +74,7 @@ bool drbd_epoch_close_before_data(struct drbd_epoch *epoch,
 	return mix->any && mix->nr == epoch->nr && drbd_epoch_close(epoch);
 }
 
+/* Is epoch @nr the same as @since, or later? */
 bool drbd_epoch_reached(u32 nr, u32 since)
 {
 	return (s32)(nr - since) >= 0;
@@ -215,7 +216,7 @@ bool drbd_dagtag_newer_or_equal(u64 a, u64 b)
 	return (s64)(a - b) >= 0;
 }
 
-/* Assign a dagtag to a request. @size is in bytes; 0 for reads and flushes. */
+/* Assign a dagtag to a write of @size bytes. */
 u64 drbd_dagtag_write(struct drbd_dagtag *dagtag, u32 size)
 {
 	dagtag->now += size >> DRBD_SECTOR_SHIFT;
@@ -402,10 +403,10 @@ void drbd_flush_requested(struct drbd_flush_primary *primary, int target,
 }
 
 /*
- * Returns true if nothing may be sent to @node yet, because this node is
- * waiting for its bitmap (@awaited) to become its sync source. Until then @node
- * only gets P_OUT_OF_SYNC, and might finish before it sees them. The round is
- * therefore extended to the @dagtag at the end of the wait.
+ * Returns @awaited: no round may be answered to @node while this node is in
+ * WFBitMapS towards it. In that state @node only gets P_OUT_OF_SYNC, and might
+ * finish before it sees them. Its round is therefore extended to the @dagtag at
+ * which WFBitMapS ends.
  */
 bool drbd_flush_hold(struct drbd_flush_primary *primary, int node, bool awaited,
 		     u64 dagtag)

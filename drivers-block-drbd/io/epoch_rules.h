@@ -50,8 +50,8 @@ struct drbd_barrier_check {
 
 bool drbd_epoch_close(struct drbd_epoch *epoch);
 u32 drbd_epoch_add(struct drbd_epoch *epoch, u32 size);
-bool drbd_epoch_limit(struct drbd_epoch *epoch, u32 max_epoch_size, bool batch,
-		      unsigned int protocol);
+bool drbd_epoch_limit(struct drbd_epoch *epoch, u32 max_epoch_size,
+		      bool discard, unsigned int protocol);
 bool drbd_epoch_completed(struct drbd_epoch *epoch, u32 nr, u32 size);
 bool drbd_epoch_close_before_data(struct drbd_epoch *epoch,
 				  const struct drbd_epoch_mix *mix);

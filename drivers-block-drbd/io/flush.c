@@ -9,12 +9,11 @@
 
 #include "../net/net.h"
 #include "../proto/packet_table.h"
-#include "epoch_rules.h"
 #include "io.h"
 
 /*
- * Take one of the nodes that are due. Returns false if there is none, or if the
- * job has been queued again and must wait for its turn.
+ * Fill @flush for the next node in @out->due. Returns false if there is none,
+ * or if the job has been queued again, behind packets that must go first.
  */
 static bool drbd_flush_take_due(struct drbd_connection *conn,
 				struct drbd_flush_job *out,

@@ -48,7 +48,10 @@ void drbd_interval_set_waiting(struct drbd_device *dev,
 	iv->waiting = waiting;
 }
 
-/* Make DRBD_INTERVAL_BACKING_COMPLETED exact, now and from now on. */
+/*
+ * Bring DRBD_INTERVAL_BACKING_COMPLETED up to date, and make a completion that
+ * is still to come take the state lock.
+ */
 void drbd_interval_end_lazy(struct drbd_interval *iv)
 {
 	if (atomic_read(&iv->lazy) != DRBD_LAZY_OFF &&

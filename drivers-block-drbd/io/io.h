@@ -6,7 +6,6 @@
 #define DRBD_IO_H
 
 #include <linux/atomic.h>
-#include <linux/kthread.h>
 #include <linux/list.h>
 #include <linux/rbtree.h>
 #include <linux/workqueue.h>
@@ -21,7 +20,6 @@
 #include "request_rules.h"
 #include "route_rules.h"
 
-struct bio;
 struct drbd_device;
 struct drbd_packet;
 
@@ -34,9 +32,9 @@ struct drbd_packet;
 
 /* Lockless completion of a local write; see drbd_req_local_complete(). */
 enum drbd_lazy_completion {
-	DRBD_LAZY_OFF,
+	DRBD_LAZY_OFF,		/* the completion has to take the state lock */
 	DRBD_LAZY_ALLOWED,
-	DRBD_LAZY_COMPLETED,
+	DRBD_LAZY_COMPLETED,	/* succeeded; not yet applied to the request */
 };
 
 /* The sector range of an in-flight request */
@@ -100,14 +98,13 @@ struct drbd_interval *drbd_interval_next(struct drbd_device *dev, u64 sector,
  * @log: entry in the transfer log, or empty
  * @writes: entry in &drbd_resource.writes, or empty
  * @entry: entry in the list on which the request is waiting, if any
- * @counted: counted in &drbd_device.in_flight
  * @held: we hold references to the pages in @bvecs
  * @bounced: @local uses bounce pages, and its completion has not started
  * @dagtag: position in the write stream, for writes with data
  * @epoch: epoch number
  * @begun: time of admission, in jiffies
  * @sent: time it was last sent to any peer, in jiffies
- * @ack: peer ack to send before freeing
+ * @ack: the peer ack of older writes; see drbd_req_peer_ack_due()
  */
 struct drbd_req {
 	struct drbd_request r;
@@ -126,7 +123,6 @@ struct drbd_req {
 	struct list_head log;
 	struct list_head writes;
 	struct list_head entry;
-	bool counted;
 	bool held;
 	bool bounced;
 	u64 dagtag;
@@ -204,14 +200,18 @@ struct drbd_req *drbd_log_oldest_unconfirmed(struct drbd_connection *conn,
 					     bool protocol_c);
 void drbd_log_append(struct drbd_req *req);
 struct drbd_req *drbd_req_find(struct drbd_device *dev, u64 sector, u64 id);
+void drbd_req_forget_peer(struct drbd_device *dev, int node);
 void drbd_req_mark_in_flight(struct drbd_peer_device *pd);
 bool drbd_req_can_replay(struct drbd_device *dev, int node);
 bool drbd_req_acked_unstable(struct drbd_device *dev, int node);
+void drbd_req_clear_in_sync(struct drbd_peer_device *pd);
 bool drbd_req_missed_by_peer(struct drbd_device *dev, int node);
 bool drbd_req_unfinished(struct drbd_device *dev);
 int drbd_request_pool_init(void);
 void drbd_request_pool_exit(void);
 struct drbd_req *drbd_req_alloc(gfp_t gfp);
+void drbd_log_local_error(struct drbd_device *dev, bool write, u64 sector,
+			  u32 bytes, int error);
 void drbd_req_free(struct drbd_req *req);
 struct drbd_state_dev *drbd_req_state(struct drbd_device *dev);
 const struct drbd_io_state *drbd_io_state(struct drbd_device *dev);
@@ -259,8 +259,7 @@ int drbd_got_flush_forward(struct drbd_connection *conn,
 			   const struct drbd_wire_flush *flush);
 void drbd_flush_got_request(struct drbd_connection *conn, u64 sequence);
 
-/* Rotation of the current UUID */
-
+/* new_uuid.c */
 bool drbd_volume_new_uuid(struct drbd_device *dev, bool forced);
 void drbd_new_uuid_after_conn_loss(struct drbd_device *dev, bool rebooted);
 void drbd_outdate_disk(struct drbd_device *dev, const char *cause);
@@ -268,8 +267,7 @@ void drbd_cancel_new_uuid(struct drbd_device *dev);
 void drbd_send_uuids_to_connected(struct drbd_device *dev, u64 nodes, u64 flags,
 				  u64 exposed, u64 weak);
 
-/* Send side of a connection */
-
+/* sender.c */
 int drbd_outgoing_init(struct drbd_connection *conn);
 void drbd_outgoing_destroy(struct drbd_connection *conn);
 void drbd_outgoing_up(struct drbd_connection *conn);
@@ -303,7 +301,7 @@ enum drbd_peer_req_stage {
 	DRBD_PEER_REQ_WAIT_CONFLICT,	/* waits for an overlapping interval */
 	DRBD_PEER_REQ_WAIT_AL,		/* waits for the activity log */
 	DRBD_PEER_REQ_SUBMITTED,	/* not yet written and acknowledged */
-	DRBD_PEER_REQ_WAIT_PEER_ACK,	/* waits for a peer ack */
+	DRBD_PEER_REQ_WAIT_PEER_ACK,	/* acknowledged; waits for P_PEER_ACK */
 };
 
 /* A write received from a peer */
@@ -385,6 +383,7 @@ int drbd_got_out_of_sync(struct drbd_connection *conn,
 int drbd_got_dagtag(struct drbd_connection *conn, struct drbd_peer_device *pd,
 		    struct drbd_packet *p);
 u32 drbd_next_seq(struct drbd_peer_device *pd);
+void drbd_seq_reset(struct drbd_peer_device *pd);
 void drbd_seq_update(struct drbd_peer_device *pd, u32 seq);
 void drbd_seq_seen(struct drbd_connection *conn, int volume, u32 seq);
 
@@ -413,9 +412,11 @@ void drbd_out_of_sync_queue(struct drbd_out_of_sync_job *oos,
 			    struct drbd_peer_device *pd, u64 sector, u32 bytes);
 int drbd_got_peer_ack(struct drbd_connection *conn, u32 number, int volume,
 		      const union drbd_wire_body *body);
+void drbd_peer_writes_forget(struct drbd_device *dev);
 void drbd_peer_writes_set_oos(struct drbd_resource *res, int node, int volume);
-u64 drbd_peer_writes_in_range(struct drbd_device *dev, u64 sector, u32 bytes,
-			      bool replace);
+u64 drbd_peer_writes_in_range(struct drbd_device *dev, u64 sector, u32 bytes);
+void drbd_peer_writes_mark_replaced(struct drbd_device *dev, u64 sector,
+				    u32 bytes);
 void drbd_write_order_update(struct drbd_resource *res);
 
 #endif

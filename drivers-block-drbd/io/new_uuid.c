@@ -23,19 +23,19 @@
 void drbd_cancel_new_uuid(struct drbd_device *dev)
 {
 	struct drbd_states *st = &dev->res->st;
-	int d;
+	struct drbd_state_dev *sd;
 
 	spin_lock_irq(&st->lock);
-	d = drbd_states_dev(st, dev->volume);
-	if (d >= 0) {
-		st->s.dev[d].old.want_new_uuid = false;
-		st->s.dev[d].new.want_new_uuid = false;
+	sd = drbd_req_state(dev);
+	if (sd) {
+		sd->old.want_new_uuid = false;
+		sd->new.want_new_uuid = false;
 	}
 	spin_unlock_irq(&st->lock);
 	wake_up_all(&st->wait);
 }
 
-/* Send our UUIDs to @nodes; if @exposed is set, only that and @weak. */
+/* Send our UUIDs to @nodes, or with @exposed, P_CURRENT_UUID with @weak. */
 void drbd_send_uuids_to_connected(struct drbd_device *dev, u64 nodes, u64 flags,
 				  u64 exposed, u64 weak)
 {
@@ -64,25 +64,19 @@ void drbd_send_uuids_to_connected(struct drbd_device *dev, u64 nodes, u64 flags,
 /* Make the disk Outdated, unless its state is already worse. */
 void drbd_outdate_disk(struct drbd_device *dev, const char *cause)
 {
-	struct drbd_states *st = &dev->res->st;
+	struct drbd_state_dev *sd;
 	struct drbd_change chg;
-	int d;
 
-	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
+	drbd_change_begin(&chg, &dev->res->st, DRBD_CHG_HARD);
 	chg.cause = cause;
-	d = drbd_states_dev(st, dev->volume);
-	if (d >= 0 && st->s.dev[d].new.disk > DRBD_D_OUTDATED)
-		st->s.dev[d].new.disk = DRBD_D_OUTDATED;
+	sd = drbd_req_state(dev);
+	if (sd && sd->new.disk > DRBD_D_OUTDATED)
+		sd->new.disk = DRBD_D_OUTDATED;
 	drbd_change_end(&chg);
 }
 
 static void drbd_new_uuid_diskless(struct drbd_device *dev)
 {
-	const struct drbd_diskless_opts opts = {
-		.intentional = dev->conf.intentional_diskless,
-		.io_error =
-			dev->res->opts.on_no_quorum == DRBD_NO_DATA_IO_ERROR,
-	};
 	u64 tell = 0;
 	u64 exposed, weak;
 	struct drbd_connection *conn;
@@ -98,7 +92,7 @@ static void drbd_new_uuid_diskless(struct drbd_device *dev)
 	drbd_volume_uuid_env(dev, &env);
 	if (env.role == DRBD_ROLE_PRIMARY &&
 	    drbd_diskless_must_rotate(&dev->uuids, &env, &dev->exposed,
-				      &opts)) {
+				      dev->conf.intentional_diskless)) {
 		drbd_senders_close_epoch(dev->res);
 		tell = drbd_diskless_rotate_uuid(&dev->uuids, &env,
 						 &dev->exposed,
@@ -118,7 +112,7 @@ static void drbd_new_uuid_diskless(struct drbd_device *dev)
 	}
 	weak = drbd_uuid_weak_nodes(&env, dev->res->node_id);
 	spin_unlock_irq(&dev->res->st.lock);
-	/* A Consistent disk of our own is left behind, too. */
+	/* A Consistent disk of our own does not get the new UUID. */
 	if (tell)
 		drbd_outdate_disk(dev, "new-uuid");
 	drbd_send_uuids_to_connected(dev, tell, 0, exposed, weak);

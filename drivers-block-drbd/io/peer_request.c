@@ -2,9 +2,9 @@
 /*
  * Writes on behalf of a peer
  *
- * The receiver collects writes in a batch, and queues them when the stream runs
- * dry. A write is started when its epoch has its turn, see epoch.c, and then
- * advances as overlapping requests, the activity log and the disk allow.
+ * The receiver collects writes in a batch, and queues them before it waits for
+ * more data. A write is started once the earlier epochs allow it, see epoch.c,
+ * and then waits for overlapping requests, the activity log and the disk.
  * Connection cleanup waits for all started writes, so completions never need to
  * check whether the connection is still the same.
  */
@@ -118,6 +118,14 @@ u32 drbd_next_seq(struct drbd_peer_device *pd)
 	return atomic_inc_return(&pd->in.seq);
 }
 
+/* The peer has created the volume anew, and counts from zero. */
+void drbd_seq_reset(struct drbd_peer_device *pd)
+{
+	guard(spinlock_irq)(&pd->conn->res->st.lock);
+	atomic_set(&pd->in.seq, 0);
+	pd->in.seen = 0;
+}
+
 void drbd_seq_update(struct drbd_peer_device *pd, u32 seq)
 {
 	if (!drbd_seq_newer(seq, pd->in.seen))
@@ -207,8 +215,8 @@ static u32 drbd_peer_req_pages(const struct drbd_peer_req *req)
  */
 static bool drbd_peer_req_needs_al(const struct drbd_peer_req *req)
 {
-	return req->flags & (DRBD_PEER_REQ_PEER_ACKED |
-			       DRBD_PEER_REQ_MARK_OUT_OF_SYNC) ||
+	return req->flags & (DRBD_PEER_REQ_PEER_ACK |
+			     DRBD_PEER_REQ_MARK_OUT_OF_SYNC) ||
 	       req->pd->dev->bm.layout.slots > 1;
 }
 
@@ -232,7 +240,7 @@ static void drbd_peer_req_ready(struct drbd_peer_req *req)
 
 	dev->actlog.wanted -= req->extents;
 	if (req->flags & DRBD_PEER_REQ_IN_AL &&
-	    !(req->flags & DRBD_PEER_REQ_PEER_ACKED))
+	    !(req->flags & DRBD_PEER_REQ_PEER_ACK))
 		drbd_peer_req_mark_other_slots(req);
 	if (req->flags & DRBD_PEER_REQ_MARK_OUT_OF_SYNC)
 		drbd_oos_update_peer(dev, conn->node_id, req->sector,
@@ -347,15 +355,13 @@ void drbd_peer_req_finish(struct drbd_peer_req *req, bool connected)
 
 	lockdep_assert_held(&req->pd->dev->res->st.lock);
 
-	/*
-	 * Ack first: a local write that this unblocks needs a higher seq_num.
-	 */
+	/* Ack first: a local write that this unblocks needs a later seq_num. */
 	if (number && (repl >= DRBD_R_ESTABLISHED ||
 		       (connected && req->flags & DRBD_PEER_REQ_NO_DISK)))
 		drbd_acks_add(req, number);
 	drbd_peer_req_retire(req);
 	req->stage = DRBD_PEER_REQ_WAIT_PEER_ACK;
-	if (!(req->flags & DRBD_PEER_REQ_PEER_ACKED))
+	if (!(req->flags & DRBD_PEER_REQ_PEER_ACK))
 		drbd_peer_req_free(req);
 }
 
@@ -433,8 +439,10 @@ static void drbd_peer_req_discard_work(struct work_struct *work)
 	}
 	if (!pending)
 		return;
-	if (err && zeroes)
+	if (err && zeroes) {
+		drbd_log_local_error(dev, true, sector, bytes, err);
 		drbd_handle_io_error(dev);
+	}
 	drbd_peer_req_complete(req, err);
 }
 
@@ -617,8 +625,8 @@ void drbd_peer_writes_queue(struct drbd_connection *conn)
 			req->flags &= ~DRBD_PEER_REQ_MAY_SET_IN_SYNC;
 		}
 		if (!connected)
-			req->flags &= ~DRBD_PEER_REQ_RECV_ACKED;
-		if (req->flags & DRBD_PEER_REQ_RECV_ACKED)
+			req->flags &= ~DRBD_PEER_REQ_RECV_ACK;
+		if (req->flags & DRBD_PEER_REQ_RECV_ACK)
 			list_add_tail(&req->recv_ack, &in->recv_acks);
 		if (req->flags & DRBD_PEER_REQ_WRITE_ACK)
 			pd->in.unacked++;
@@ -648,15 +656,16 @@ static bool drbd_peer_req_survives(const struct drbd_peer_req *req)
 	if (drbd_req_disk(req->pd->dev) <= DRBD_D_INCONSISTENT ||
 	    req->pd->conn->conf.two_primaries)
 		return false;
-	return req->flags & DRBD_PEER_REQ_RECV_ACKED ||
+	return req->flags & DRBD_PEER_REQ_RECV_ACK ||
 	       req->stage != DRBD_PEER_REQ_HELD;
 }
 
+/* Could @req, and the writes that still need extents, overfill the log? */
 static bool drbd_peer_req_may_fill_al(struct drbd_peer_req *req)
 {
 	struct drbd_actlog *log = &req->pd->dev->actlog;
 
-	return req->flags & DRBD_PEER_REQ_PEER_ACKED &&
+	return req->flags & DRBD_PEER_REQ_PEER_ACK &&
 	       log->wanted + req->extents + drbd_al_used(&log->al) >
 	       (READ_ONCE(log->closed) ? 0 : log->al.slots);
 }
@@ -678,7 +687,7 @@ static bool drbd_peer_req_needs_confirm(struct drbd_peer_req *req)
  * P_STATE arrives there, it may count as UpToDate, and a write could complete
  * with our ack alone. The next resync would undo that write.
  */
-static bool drbd_disk_left_behind(struct drbd_peer_device *pd)
+static bool drbd_disk_lacks_uuid(struct drbd_peer_device *pd)
 {
 	enum drbd_disk disk = drbd_req_disk(pd->dev);
 	const struct drbd_state_pd *sp;
@@ -704,9 +713,9 @@ static void drbd_peer_req_start(struct drbd_peer_req *req)
 	smp_wmb();
 	list_del(&req->entry);
 	if (drbd_req_disk(dev) < DRBD_D_INCONSISTENT ||
-	    drbd_disk_left_behind(pd)) {
+	    drbd_disk_lacks_uuid(pd)) {
 		req->flags |= DRBD_PEER_REQ_NO_DISK;
-		req->flags &= ~DRBD_PEER_REQ_PEER_ACKED;
+		req->flags &= ~DRBD_PEER_REQ_PEER_ACK;
 		req->failed = true;
 		req->stage = DRBD_PEER_REQ_SUBMITTED;
 		list_add_tail(&req->entry, &in->ready);
@@ -728,7 +737,7 @@ static void drbd_peer_req_start(struct drbd_peer_req *req)
 }
 
 /*
- * Start the held writes of the epoch that has its turn, in order. Returns
+ * Start the held writes of the epoch &drbd_incoming.writing, in order. Returns
  * -EPROTO for a conflict with a local write.
  */
 int drbd_peer_writes_start(struct drbd_connection *conn)
@@ -931,7 +940,7 @@ static u32 drbd_slots_for_source(struct drbd_device *dev,
 	return DRBD_BM_ALL_SLOTS;
 }
 
-/* Takes effect only after all earlier writes have completed. */
+/* Handle P_OUT_OF_SYNC, once all earlier writes have completed. */
 int drbd_got_out_of_sync(struct drbd_connection *conn,
 			 struct drbd_peer_device *pd, struct drbd_packet *p)
 {
@@ -951,7 +960,7 @@ int drbd_got_out_of_sync(struct drbd_connection *conn,
 	 * A third node's P_PEERS_IN_SYNC may predate this write, and must not
 	 * clear its bit. So mark it for all, as the resync would do later.
 	 */
-	sp = drbd_states_pd(&conn->res->st, conn->node_id, pd->dev->volume);
+	sp = drbd_pd_state(pd);
 	if (sp && (drbd_repl_is_target(sp->old.repl) ||
 		   sp->old.repl == DRBD_R_WF_BITMAP_T))
 		drbd_oos_update(pd->dev, drbd_slots_for_source(pd->dev, sp), 0,
@@ -1008,7 +1017,7 @@ static void drbd_barrier_ack_timer(struct timer_list *timer)
 		timer_container_of(conn, timer, in.ack_timer);
 
 	guard(spinlock_irqsave)(&conn->res->st.lock);
-	/* Usually the ack of a write has taken the barrier ack along. */
+	/* Usually P_BARRIER_ACK has already been sent with a write's ack. */
 	if (conn->in.first != conn->in.writing)
 		drbd_acks_kick(conn);
 }

@@ -32,11 +32,11 @@ u32 drbd_peer_write_flags(const struct drbd_wire_link *link, u32 number,
 		write_ack = wire_protocol == DRBD_PROTOCOL_C;
 	}
 	if (recv_ack)
-		flags |= DRBD_PEER_REQ_RECV_ACKED;
+		flags |= DRBD_PEER_REQ_RECV_ACK;
 	if (write_ack)
 		flags |= DRBD_PEER_REQ_WRITE_ACK;
 	if (link->version >= PROTO_PEER_ACK)
-		flags |= DRBD_PEER_REQ_PEER_ACKED;
+		flags |= DRBD_PEER_REQ_PEER_ACK;
 	if (dp_flags & DRBD_DP_MAY_SET_IN_SYNC)
 		flags |= DRBD_PEER_REQ_MAY_SET_IN_SYNC;
 	return flags;

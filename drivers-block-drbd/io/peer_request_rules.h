@@ -18,8 +18,8 @@ enum drbd_peer_request_flags {
 	DRBD_PEER_REQ_MARK_OUT_OF_SYNC = BIT(4), /* diskless sender */
 	DRBD_PEER_REQ_NO_DISK = BIT(5),		/* rejected, as if diskless */
 	DRBD_PEER_REQ_IN_AL = BIT(6),		/* holds activity log extents */
-	DRBD_PEER_REQ_PEER_ACKED = BIT(7),	/* keep it until P_PEER_ACK */
-	DRBD_PEER_REQ_RECV_ACKED = BIT(8),	/* it gets a P_RECV_ACK */
+	DRBD_PEER_REQ_PEER_ACK = BIT(7),	/* keep it until P_PEER_ACK */
+	DRBD_PEER_REQ_RECV_ACK = BIT(8),	/* it gets a P_RECV_ACK */
 	DRBD_PEER_REQ_REPLACED = BIT(9),	/* overwritten by a resync */
 };
 

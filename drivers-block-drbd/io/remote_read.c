@@ -152,7 +152,8 @@ static void drbd_peer_read_endio(struct bio *bio)
 				     rd->sector, rd->bytes,
 				     blk_status_to_errno(bio->bi_status));
 		/* If the disk stays attached, only the bitmap records this. */
-		drbd_oos_update(dev, U32_MAX, 0, rd->sector, rd->bytes);
+		drbd_oos_update(dev, DRBD_BM_ALL_SLOTS, 0, rd->sector,
+				rd->bytes);
 		drbd_handle_io_error(dev);
 	}
 	drbd_peer_read_queue_reply(rd);

@@ -25,15 +25,15 @@ static int drbd_req_unknown_reply(struct drbd_connection *conn,
 	return -EPROTO;
 }
 
-static int drbd_req_got_ack(struct drbd_connection *conn, u32 number,
-			    int volume, const struct drbd_wire_block *w,
-			    enum drbd_request_event event)
+static int drbd_req_got_neg_ack(struct drbd_connection *conn, u32 number,
+				int volume, const struct drbd_wire_block *w,
+				enum drbd_request_event event)
 {
 	struct drbd_resource *res = conn->res;
 	struct drbd_req *req = NULL;
 	struct drbd_device *dev;
 	unsigned long irq;
-	bool unsure;
+	bool late;
 
 	rcu_read_lock();
 	spin_lock_irqsave(&res->st.lock, irq);
@@ -41,20 +41,19 @@ static int drbd_req_got_ack(struct drbd_connection *conn, u32 number,
 	if (dev)
 		req = drbd_req_find(dev, w->sector, w->block_id);
 	if (req)
-		drbd_req_event(req, event, conn->node_id,
-			       drbd_req_awaits_uuid_ack(dev, req->epoch));
+		drbd_req_event(req, event, conn->node_id, false);
 	/*
 	 * P_NEG_ACK should precede the barrier ack, and so find its request. If
 	 * it does not, disconnecting would not get the block resynced.
 	 */
-	unsure = dev && !req && number == DRBD_P_NEG_ACK && w->blksize &&
-		 w->sector < get_capacity(dev->disk);
-	if (unsure)
+	late = dev && !req && number == DRBD_P_NEG_ACK && w->blksize &&
+	       w->sector < get_capacity(dev->disk);
+	if (late)
 		drbd_oos_update_peer(dev, conn->node_id, w->sector, w->blksize,
 				     true);
 	drbd_req_unlock(res, irq);
 	rcu_read_unlock();
-	if (req || unsure)
+	if (req || late)
 		return 0;
 	return drbd_req_unknown_reply(conn, drbd_wire_packet(number)->name,
 				      w->sector, w->block_id);
@@ -119,7 +118,8 @@ bool drbd_req_batch_ack(struct drbd_connection *conn, u32 number, int volume,
 		return false;
 	}
 	batch->ack[batch->n++] = (struct drbd_batched_ack) {
-		w->sector, w->block_id, w->seq_num, volume, event,
+		.sector = w->sector, .id = w->block_id, .seq = w->seq_num,
+		.volume = volume, .event = event,
 	};
 	if (batch->n == ARRAY_SIZE(batch->ack))
 		drbd_req_apply_acks(conn);
@@ -288,12 +288,12 @@ int drbd_request_control(struct drbd_connection *conn, u32 number, int volume,
 			return -EOPNOTSUPP;
 		fallthrough;
 	case DRBD_P_NEG_DREPLY:
-		return drbd_req_got_ack(conn, number, volume, &body->block,
-					DRBD_REQ_EV_NEG_ACK);
+		return drbd_req_got_neg_ack(conn, number, volume, &body->block,
+					    DRBD_REQ_EV_NEG_ACK);
 	case DRBD_P_SUPERSEDED:
 	case DRBD_P_RETRY_WRITE:
-		return drbd_req_got_ack(conn, number, volume, &body->block,
-					DRBD_REQ_EV_RETRY_WRITE);
+		return drbd_req_got_neg_ack(conn, number, volume, &body->block,
+					    DRBD_REQ_EV_RETRY_WRITE);
 	case DRBD_P_BARRIER_ACK:
 		drbd_barrier_ack_begin(&check, body->barrier.barrier,
 				       body->barrier.set_size);
@@ -415,8 +415,8 @@ static bool drbd_peer_ack_send_queued(struct drbd_resource *res)
  * A write normally gets its peer ack when it leaves the transfer log. Return
  * the oldest one without a peer ack if waiting for that could deadlock:
  *
- * - I/O is suspended, and the activity log of a peer is full. That peer does
- *   not read on to the two-phase commit that would end the suspension.
+ * - I/O is suspended, and the activity log of a peer is full. That peer stops
+ *   receiving, so it never sees the two-phase commit that would resume I/O.
  * - A sync target waits for the peer ack, and I/O may wait for that target.
  * - The write is held until the peers confirm a new current UUID. That can take
  *   later writes, which need its activity log slots on the peers.
@@ -441,8 +441,9 @@ static struct drbd_req *drbd_peer_ack_due_early(struct drbd_resource *res)
 
 /*
  * P_OUT_OF_SYNC normally waits until its write is done, and has to precede the
- * peer ack. Send it now for suspended writes that are on the local disk.
- * Returns true if one of these packets is still queued.
+ * peer ack. Send it now for suspended writes that are on the local disk, or on
+ * all other disks that are going to get them. Returns true if one of these
+ * packets is still queued.
  */
 static bool drbd_send_oos_early(struct drbd_resource *res)
 {
@@ -451,7 +452,8 @@ static bool drbd_send_oos_early(struct drbd_resource *res)
 	int node;
 
 	list_for_each_entry(req, &res->writes, writes) {
-		if (!(req->r.state & DRBD_REQ_LOCAL_OK))
+		if (!(req->r.state & DRBD_REQ_LOCAL_OK) &&
+		    drbd_request_in_progress(&req->r))
 			continue;
 		drbd_request_for_each_peer(&req->r, node) {
 			if (!(req->r.net[node] & DRBD_REQ_NET_OUT_OF_SYNC))
@@ -459,8 +461,10 @@ static bool drbd_send_oos_early(struct drbd_resource *res)
 			queued = true;
 			if (req->r.net[node] & DRBD_REQ_NET_READY)
 				continue;
-			drbd_oos_update_peer(req->dev, node, req->sector,
-					     req->r.size, true);
+			if (drbd_req_disk(req->dev) >= DRBD_D_DETACHING)
+				drbd_oos_update_peer(req->dev, node,
+						     req->sector, req->r.size,
+						     true);
 			drbd_req_event(req, DRBD_REQ_EV_READY, node, false);
 		}
 	}
@@ -571,7 +575,7 @@ void drbd_delay_peer_ack(struct drbd_resource *res)
 
 /* Request timeouts: ko-count for peers, disk-timeout for the backing device */
 
-/* The oldest request that was sent to the peer and is not done yet. */
+/* The oldest sent request that is not done; with @pending, not yet acked. */
 static struct drbd_req *
 drbd_oldest_request_at_peer(struct drbd_connection *conn, bool pending)
 {
@@ -645,7 +649,7 @@ static bool drbd_net_timeout_expired(struct drbd_connection *conn)
 	}
 	if (!pending && !time_after64(now, conn->out.barrier_sent + limit))
 		return false;
-	drbd_warn(conn, "failed to %s for volume %d within %u.%u s x %u\n",
+	drbd_warn(conn, "failed to %s for volume %d within %u.%u s x %u (timeout x ko-count)\n",
 		  pending ? "finish a request" : "ack a barrier",
 		  req->dev->volume, conn->conf.timeout / 10,
 		  conn->conf.timeout % 10, conn->conf.ko_count);
@@ -673,7 +677,7 @@ static bool drbd_target_timeout_check(struct drbd_connection *conn)
 	}
 	conn->out.unaware_since = waits ? conn->out.unaware_since ?: now : 0;
 	if (waits && limit && now - conn->out.unaware_since > limit) {
-		drbd_warn(conn, "failed to become a sync target within %u.%u s x %u\n",
+		drbd_warn(conn, "failed to become a sync target within %u.%u s x %u (timeout x ko-count)\n",
 			  conn->conf.timeout / 10, conn->conf.timeout % 10,
 			  conn->conf.ko_count);
 		drbd_conn_lost(conn, DRBD_C_TIMEOUT);
@@ -695,7 +699,7 @@ static u64 drbd_oldest_local_io(struct drbd_device *dev)
 		drbd_req_collect_local(req);
 		if (req->dev == dev && req->r.state & DRBD_REQ_LOCAL_PENDING &&
 		    !(req->r.state & DRBD_REQ_LOCAL_ABORTED) &&
-		    !(req->r.state & DRBD_REQ_BATCH &&
+		    !(req->r.state & DRBD_REQ_DISCARD &&
 		      !list_empty(&req->entry)) &&
 		    (!begun || time_before64(req->at_disk, begun)))
 			begun = req->at_disk;

@@ -12,7 +12,6 @@
 #include <linux/hashtable.h>
 #include <linux/mempool.h>
 #include <linux/slab.h>
-#include <linux/string_choices.h>
 
 #include "../meta/meta.h"
 #include "../meta/uuid_rules.h"
@@ -21,7 +20,6 @@
 #include "../state/trace.h"
 #include "../state/vector_rules.h"
 #include "io.h"
-#include "route_rules.h"
 
 #define POOL_REQUESTS	128
 
@@ -201,18 +199,14 @@ enum drbd_disk drbd_req_disk(struct drbd_device *dev)
  */
 bool drbd_req_awaits_uuid_ack(struct drbd_device *dev, u32 epoch)
 {
-	const struct drbd_diskless_opts opts = {
-		.intentional = dev->conf.intentional_diskless,
-		.io_error =
-			dev->res->opts.on_no_quorum == DRBD_NO_DATA_IO_ERROR,
-	};
+	bool io_error = dev->res->opts.on_no_quorum == DRBD_NO_DATA_IO_ERROR;
 
 	lockdep_assert_held(&dev->res->st.lock);
 
-	return drbd_diskless_must_hold(&dev->exposed, &opts, epoch);
+	return drbd_diskless_must_hold(&dev->exposed, io_error, epoch);
 }
 
-/* Restart waiting bios, if there are any. */
+/* Have the bios that wait for admission checked again. */
 void drbd_req_kick_waiting(struct drbd_device *dev)
 {
 	lockdep_assert_held(&dev->res->st.lock);
@@ -227,9 +221,6 @@ void drbd_req_dec_in_flight(struct drbd_req *req)
 
 	lockdep_assert_held(&req->dev->res->st.lock);
 
-	if (!req->counted)
-		return;
-	req->counted = false;
 	dev->in_flight[op_is_write(req->op)]--;
 	drbd_req_kick_waiting(dev);
 	if (dev->suspended || dev->res->st.s.old.susp_user)
@@ -272,7 +263,7 @@ static void drbd_req_replace_intervals(struct drbd_req *req)
 	}
 }
 
-/* With protocol A, it is not known whether a peer has the write yet. */
+/* Has a peer acknowledged the write? With protocol A, none does. */
 static bool drbd_req_peer_acked(struct drbd_req *req)
 {
 	int node;
@@ -288,13 +279,13 @@ static bool drbd_req_peer_acked(struct drbd_req *req)
 }
 
 /*
- * Has a disk missed this write without being left behind in an older generation
- * yet? After a crash, it could be the source of a resync that undoes the write.
- * A failed discard changes no state, and promises nothing.
+ * Has a disk missed this write while no new current UUID records that yet?
+ * After a crash, it could be the source of a resync that undoes the write, so
+ * the write is restarted. A failed discard is exempt: it promises nothing.
  * See also drbd_req_retry_later() and drbd_target_unaware().
  *
- * The other peers must know it, too, or they could make up a quorum with a lost
- * one. Their acks only prove that for a write that follows the new UUID.
+ * The other peers must have the new UUID too, or they could form a quorum with
+ * a lost peer. Only their ack of a write that follows that UUID proves this.
  */
 static bool drbd_req_untracked(struct drbd_req *req,
 			       const struct drbd_io_state *io)
@@ -341,13 +332,20 @@ static bool drbd_req_failed_on(struct drbd_req *req, u64 peers)
 	return false;
 }
 
-/* A write has succeeded, so the exposed generation has data now. */
+/*
+ * A write has succeeded, so the exposed generation has data now, unless the
+ * write belongs to the one before. No disk may ever get the exposed UUID then.
+ */
 static void drbd_req_use_generation(struct drbd_req *req)
 {
-	if (req->r.state & DRBD_REQ_LOCAL_OK || drbd_req_peer_acked(req))
-		drbd_exposed_mark_used(&req->dev->exposed);
-	else
-		req->dev->exposed.unacked = true;
+	struct drbd_exposed_uuid *exposed = &req->dev->exposed;
+
+	if (!(req->r.state & DRBD_REQ_LOCAL_OK) && !drbd_req_peer_acked(req))
+		exposed->unacked = true;
+	else if (!exposed->unconfirmed ||
+		 drbd_epoch_reached(req->epoch, exposed->epoch) ||
+		 !drbd_uuid_equal(exposed->predecessors[0], exposed->last_used))
+		drbd_exposed_mark_used(exposed);
 }
 
 static u32 drbd_req_complete(struct drbd_req *req)
@@ -433,8 +431,7 @@ static u32 drbd_req_update_bitmap(struct drbd_req *req)
 	/* A peer that the write was not sent to is like a vacant slot. */
 	memset(slot_node, DRBD_NO_NODE, sizeof(slot_node));
 	drbd_request_for_each_peer(&req->r, node) {
-		if (dev->uuids.slots[node].bitmap_index >= 0 &&
-		    !(dev->forgotten & drbd_node_mask(node)))
+		if (dev->uuids.slots[node].bitmap_index >= 0)
 			slot_node[dev->uuids.slots[node].bitmap_index] = node;
 	}
 	drbd_request_bitmap_plan(&req->r, drbd_req_disk(dev), slot_node,
@@ -447,6 +444,7 @@ static u32 drbd_req_update_bitmap(struct drbd_req *req)
 	return set;
 }
 
+/* @al_wanted: set if a local write waits for an AL slot that this frees. */
 static u32 drbd_req_done(struct drbd_req *req, bool *al_wanted)
 {
 	struct drbd_device *dev = req->dev;
@@ -547,8 +545,6 @@ static void drbd_req_unlog(struct drbd_req *req, bool al_wanted)
 		drbd_log_remove(req);
 		keep = drbd_req_peer_ack_due(req, al_wanted);
 	}
-	drbd_req_dec_in_flight(req);
-	drbd_interval_remove(req->dev, &req->iv);
 	if (!keep) {
 		drbd_req_free(req);
 		return;
@@ -590,6 +586,14 @@ static void drbd_req_account_peer(struct drbd_req *req, u32 fx,
 		drbd_ahead_check_drained(conn);
 }
 
+void drbd_log_local_error(struct drbd_device *dev, bool write, u64 sector,
+			  u32 bytes, int error)
+{
+	drbd_err_ratelimited(dev, "local %s IO error sector %llu+%u: %d\n",
+			     write ? "WRITE" : "READ", sector,
+			     bytes >> SECTOR_SHIFT, error);
+}
+
 static void drbd_req_account_local(struct drbd_req *req, u32 fx, int node)
 {
 	struct drbd_device *dev = req->dev;
@@ -599,10 +603,9 @@ static void drbd_req_account_local(struct drbd_req *req, u32 fx, int node)
 	if (fx & DRBD_REQ_FX_LOCAL_COUNT)
 		dev->sectors[op_is_write(req->op)] += req->r.size >>
 						      SECTOR_SHIFT;
-	if (fx & DRBD_REQ_FX_LOCAL_LOG)
-		drbd_err(dev, "%s error of the disk at sector %llu+%u: %d\n",
-			 str_write_read(op_is_write(req->op)), req->sector,
-			 req->r.size >> SECTOR_SHIFT, req->r.error);
+	if (fx & (DRBD_REQ_FX_LOCAL_LOG | DRBD_REQ_FX_ALL_OUT_OF_SYNC))
+		drbd_log_local_error(dev, op_is_write(req->op), req->sector,
+				     req->r.size, req->r.error);
 	if (fx & DRBD_REQ_FX_LOCAL_ADD)
 		req->at_disk = get_jiffies_64();
 	if (fx & DRBD_REQ_FX_LOCAL_LATE)
@@ -623,7 +626,8 @@ static u32 drbd_req_apply_effects(struct drbd_req *req, u32 fx, int node)
 	drbd_req_account_local(req, fx, node);
 	/* After a write error too, before the block can be read again. */
 	if (fx & (DRBD_REQ_FX_ALL_OUT_OF_SYNC | DRBD_REQ_FX_LOCAL_LOG))
-		drbd_oos_update(dev, ~0U, 0, req->sector, req->r.size);
+		drbd_oos_update(dev, DRBD_BM_ALL_SLOTS, 0, req->sector,
+				req->r.size);
 	if (node != DRBD_NO_NODE) {
 		rcu_read_lock();
 		conn = xa_load(&dev->res->connections, node);
@@ -673,7 +677,7 @@ void drbd_req_event(struct drbd_req *req, enum drbd_request_event event,
 
 	lockdep_assert_held(&dev->res->st.lock);
 	trace_drbd_request_ack(req, event, node);
-	/* From here on in the enum: all that can end the wait for a peer */
+	/* These events include all that can end the wait for a peer. */
 	if (event >= DRBD_REQ_EV_RECV_ACK)
 		drbd_req_collect_local(req);
 	fx = __drbd_req_event(req, event, node, hold);
@@ -692,8 +696,8 @@ void drbd_req_event(struct drbd_req *req, enum drbd_request_event event,
 }
 
 /*
- * Catch up on a completion that drbd_req_local_complete() has left to us. This
- * never ends @req, which then still waits for a peer.
+ * Apply the completion that drbd_req_local_complete() has only noted in
+ * @req->iv.lazy. This never frees @req, as it still waits for a peer.
  */
 void drbd_req_collect_local(struct drbd_req *req)
 {
@@ -753,7 +757,7 @@ static bool drbd_req_can_abort(const struct drbd_req *req)
 {
 	if (req->bounced || !(req->r.state & DRBD_REQ_WRITE))
 		return req->bounced;
-	return req->bvecs || !req->r.size || req->r.state & DRBD_REQ_BATCH;
+	return req->bvecs || !req->r.size || req->r.state & DRBD_REQ_DISCARD;
 }
 
 /* Find an abortable request that is pending on the backing device. */
@@ -903,12 +907,12 @@ static bool drbd_writes_all_durable(struct drbd_device *dev)
 /* Release held writes once a diskless Primary's generation is confirmed. */
 void drbd_req_confirm_generation(struct drbd_device *dev)
 {
+	struct drbd_state_dev *sd = drbd_req_state(dev);
 	struct drbd_resource *res = dev->res;
 	struct drbd_connection *conn;
 	struct drbd_uuid_env env;
 	unsigned long i;
 	u64 peers = 0;
-	struct drbd_state_dev *sd = drbd_req_state(dev);
 	bool quorum;
 
 	lockdep_assert_held(&dev->res->st.lock);
@@ -992,9 +996,9 @@ struct drbd_req *drbd_log_next(struct drbd_req *req)
 }
 
 /*
- * The oldest write that the peer has yet to confirm as stable, or NULL. The log
- * is as long as the slowest peer lags, so each peer remembers the last write
- * that it has passed, and looks at each one only once.
+ * The oldest write that the peer has yet to confirm as stable, or NULL. With
+ * @protocol_c, only writes of that protocol count. The log grows with the lag
+ * of the slowest peer, so the search resumes at &drbd_outgoing.confirmed.
  */
 struct drbd_req *drbd_log_oldest_unconfirmed(struct drbd_connection *conn,
 					     bool protocol_c)
@@ -1029,6 +1033,18 @@ struct drbd_req *drbd_req_find(struct drbd_device *dev, u64 sector, u64 id)
 			return req;
 	}
 	return NULL;
+}
+
+/* The next disk of @node lacks the writes in flight, whatever it has acked. */
+void drbd_req_forget_peer(struct drbd_device *dev, int node)
+{
+	struct drbd_req *req;
+
+	guard(spinlock_irq)(&dev->res->st.lock);
+	list_for_each_entry(req, &dev->res->writes, writes) {
+		if (req->dev == dev)
+			req->r.forgotten |= drbd_node_mask(node);
+	}
 }
 
 /* Before sending the bitmap, set the bits of writes the peer may lack. */
@@ -1084,6 +1100,28 @@ bool drbd_req_acked_unstable(struct drbd_device *dev, int node)
 			return true;
 	}
 	return false;
+}
+
+/*
+ * Clear the bits of the writes that the peer has acknowledged as in sync,
+ * without waiting until they are done. The activity log covers them until then,
+ * and the bits are set again if they fail on either side.
+ */
+void drbd_req_clear_in_sync(struct drbd_peer_device *pd)
+{
+	const u16 mask = DRBD_REQ_NET_IN_SYNC | DRBD_REQ_NET_LOST;
+	struct drbd_device *dev = pd->dev;
+	int node = pd->conn->node_id;
+	struct drbd_req *req;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	list_for_each_entry(req, &dev->res->writes, writes) {
+		if (req->dev == dev &&
+		    (req->r.net[node] & mask) == DRBD_REQ_NET_IN_SYNC)
+			drbd_oos_update_peer(dev, node, req->sector,
+					     req->r.size, false);
+	}
 }
 
 /*

@@ -349,8 +349,8 @@ static void req_state_event(struct drbd_request_change *to,
 }
 
 /*
- * @state is any of DRBD_REQ_{WRITE,BATCH,READ_AHEAD,IN_AL}. The submitter holds
- * a reference until DRBD_REQ_EV_SUBMITTED or DRBD_REQ_EV_POSTPONE.
+ * @state is any of DRBD_REQ_{WRITE,DISCARD,READ_AHEAD,IN_AL}. The submitter
+ * holds a reference until DRBD_REQ_EV_SUBMITTED or DRBD_REQ_EV_POSTPONE.
  */
 void drbd_request_init(struct drbd_request *req, u32 state, u32 size)
 {
@@ -385,7 +385,7 @@ void drbd_request_mark_logged(struct drbd_request *req, bool unsettled,
 /* Sectors in flight; a discard or write-zeroes counts as 1. */
 u32 drbd_request_payload(const struct drbd_request *req)
 {
-	if (req->state & DRBD_REQ_BATCH)
+	if (req->state & DRBD_REQ_DISCARD)
 		return 1;
 	return req->size >> DRBD_SECTOR_SHIFT;
 }
@@ -582,11 +582,13 @@ u32 drbd_request_apply(struct drbd_request *req, int node,
 }
 
 /* A lost peer may have been resynced from one that lacked the write. */
-static bool req_peer_has_write(const struct drbd_request *req, u16 net)
+static bool req_peer_has_write(const struct drbd_request *req, int node)
 {
+	u16 net = req->net[node];
 	bool away = net & DRBD_REQ_NET_LOST && !(net & DRBD_REQ_NET_RETURNED);
 
-	return net & NET_OK && !(away && req->state & DRBD_REQ_IN_DOUBT);
+	return net & NET_OK && !(req->forgotten & drbd_node_mask(node)) &&
+	       !(away && req->state & DRBD_REQ_IN_DOUBT);
 }
 
 /* Mask of the nodes that have a finished write, for P_PEER_ACK */
@@ -596,7 +598,7 @@ u64 drbd_request_ok_nodes(const struct drbd_request *req, int own_id)
 	int node;
 
 	drbd_request_for_each_peer(req, node) {
-		if (req_peer_has_write(req, req->net[node]))
+		if (req_peer_has_write(req, node))
 			nodes |= drbd_node_mask(node);
 	}
 	if (req->state & DRBD_REQ_LOCAL_OK)
@@ -627,6 +629,21 @@ static bool req_may_resend(u16 net)
 	return net & DRBD_REQ_NET_LOST && !(net & NET_DONE);
 }
 
+/* Has the local disk or a connected peer yet to finish with the data? */
+bool drbd_request_in_progress(const struct drbd_request *req)
+{
+	int node;
+
+	drbd_request_for_each_peer(req, node) {
+		u16 net = req->net[node];
+
+		if (net & (NET_PENDING | NET_EXP_BARRIER) &&
+		    !(net & NET_DONE) && !req_may_resend(net))
+			return true;
+	}
+	return req->state & (DRBD_REQ_SUBMITTING | DRBD_REQ_LOCAL_PENDING);
+}
+
 /**
  * drbd_request_early_peer_ack() - send the peer ack of a suspended write early
  * @req: a write on the transfer log
@@ -649,14 +666,10 @@ bool drbd_request_early_peer_ack(struct drbd_request *req, int own_id,
 {
 	int node;
 
-	if (req->state & (DRBD_REQ_SUBMITTING | DRBD_REQ_LOCAL_PENDING))
+	if (drbd_request_in_progress(req))
 		return false;
 	drbd_request_for_each_peer(req, node) {
-		u16 net = req->net[node];
-
-		if (net & NET_QUEUED ||
-		    (net & (NET_PENDING | NET_EXP_BARRIER) &&
-		     !(net & NET_DONE) && !req_may_resend(net)))
+		if (req->net[node] & NET_QUEUED)
 			return false;
 	}
 	*nodes = drbd_request_ok_nodes(req, own_id);
@@ -744,7 +757,7 @@ req_write_outcome(const struct drbd_request *req,
 	return refused ? DRBD_REQ_ERROR : DRBD_REQ_RESTART;
 }
 
-/* If a recipient was lost, the failure says nothing about any disk. */
+/* Was a peer lost that got the data? Then no disk may be at fault. */
 static bool req_recipient_lost(const struct drbd_request *req)
 {
 	int node;
@@ -804,17 +817,12 @@ u32 drbd_request_complete(struct drbd_request *req,
 		return DRBD_REQ_FX_MISUSE;
 
 	verdict->outcome = req_outcome(req, verdict);
-	switch (verdict->outcome) {
-	case DRBD_REQ_ERROR:
+	if (verdict->outcome == DRBD_REQ_ERROR) {
 		to.state &= ~DRBD_REQ_POSTPONED;
 		verdict->error = req_any_replica_ok(req) ? -EIO :
 							   req->error ?: -EIO;
-		break;
-	case DRBD_REQ_RESTART:
+	} else if (verdict->outcome == DRBD_REQ_RESTART) {
 		to.state |= DRBD_REQ_POSTPONED;
-		break;
-	case DRBD_REQ_SUCCESS:
-		break;
 	}
 	return drbd_request_apply(req, DRBD_NO_NODE, &to);
 }
@@ -847,12 +855,11 @@ void drbd_request_bitmap_plan(const struct drbd_request *req,
 
 	for (slot = 0; slot < slots; slot++) {
 		int node = slot_node[slot];
-		u16 net = node == DRBD_NO_NODE ? 0 : req->net[node];
 
-		if (!req_peer_has_write(req, net) ||
+		if (node == DRBD_NO_NODE || !req_peer_has_write(req, node) ||
 		    !(req->state & DRBD_REQ_LOCAL_OK))
 			plan->set |= BIT_ULL(slot);
-		else if (net & NET_IN_SYNC)
+		else if (req->net[node] & NET_IN_SYNC)
 			plan->clear |= BIT_ULL(slot);
 	}
 }
@@ -890,16 +897,6 @@ u32 drbd_request_settle(struct drbd_request *req)
 	return drbd_request_apply(req, DRBD_NO_NODE, &to);
 }
 
-static void req_net_waits(u16 net, u64 node, struct drbd_request_wait *wait)
-{
-	if (net & DRBD_REQ_NET_QUEUED)
-		wait->send |= node;
-	else if (net & DRBD_REQ_NET_PENDING)
-		wait->answer |= node;
-	else if (drbd_request_net_unconfirmed(net))
-		wait->stable |= node;
-}
-
 /* For debugfs: what is @req waiting for? */
 void drbd_request_wait(const struct drbd_request *req,
 		       struct drbd_request_wait *wait)
@@ -912,8 +909,14 @@ void drbd_request_wait(const struct drbd_request *req,
 		.resume = req->state & DRBD_REQ_HELD && !finished,
 		.generation = req->state & DRBD_REQ_UNCONFIRMED && !finished,
 	};
-	drbd_request_for_each_peer(req, node)
-		req_net_waits(req->net[node], drbd_node_mask(node), wait);
+	drbd_request_for_each_peer(req, node) {
+		if (req->net[node] & NET_QUEUED)
+			wait->send |= drbd_node_mask(node);
+		else if (req->net[node] & NET_PENDING)
+			wait->answer |= drbd_node_mask(node);
+		else if (drbd_request_net_unconfirmed(req->net[node]))
+			wait->stable |= drbd_node_mask(node);
+	}
 	if (wait->disk || wait->resume || wait->generation || wait->send ||
 	    wait->answer || wait->stable)
 		return;

@@ -59,7 +59,7 @@ enum drbd_request_bits {
 	DRBD_REQ_LOCAL_OK = BIT(2),
 	DRBD_REQ_LOCAL_ABORTED = BIT(3),	/* forced detach or timeout */
 	DRBD_REQ_WRITE = BIT(4),
-	DRBD_REQ_BATCH = BIT(5),		/* discard or write-zeroes */
+	DRBD_REQ_DISCARD = BIT(5),		/* discard or write-zeroes */
 	DRBD_REQ_READ_AHEAD = BIT(6),
 	DRBD_REQ_IN_AL = BIT(7),		/* holds activity log extents */
 	DRBD_REQ_ON_LOG = BIT(8),		/* is or was in transfer log */
@@ -70,7 +70,7 @@ enum drbd_request_bits {
 	DRBD_REQ_FINISHED = BIT(13),		/* master bio ended/retried */
 	DRBD_REQ_SETTLED = BIT(14),		/* bitmap and AL are updated */
 	DRBD_REQ_PREV_UNSETTLED = BIT(15),	/* older write is unsettled */
-	DRBD_REQ_PREV_LOGGED = BIT(16),		/* an older write is logged */
+	DRBD_REQ_PREV_LOGGED = BIT(16),		/* older write still in log */
 	DRBD_REQ_IN_DOUBT = BIT(17),		/* resync may have undone it */
 };
 
@@ -97,23 +97,28 @@ enum drbd_request_effects {
 	DRBD_REQ_FX_AL_PUT = BIT(18),		/* put activity log extents */
 };
 
-/* State of one application request */
+/*
+ * State of one application request. It ends in three steps: the master bio
+ * completes; the request "settles", that is, the bitmap is updated and its
+ * activity log extents are released; and it leaves the transfer log.
+ */
 struct drbd_request {
 	u32 state;		/* enum drbd_request_bits */
 	u32 size;		/* in bytes; 0 for an empty flush */
 	/* negative errno of a local failure or 0; set before the event */
 	int error;
-	u16 completion_refs; /* the master bio completes when this becomes 0 */
-	/* bitmap and activity log are updated when this becomes 0 */
-	u16 done_refs;
-	u16 log_refs; /* it leaves the transfer log when this becomes 0 */
+	u16 completion_refs;	/* at 0, the master bio completes */
+	u16 done_refs;		/* at 0, it settles */
+	u16 log_refs;		/* at 0, it leaves the transfer log */
 	/* enum drbd_req_net_bits of each peer, by node id */
 	u16 net[DRBD_NODES];
 	u32 peers;	/* mask of the entries of @net that are in use */
+	u32 forgotten;	/* mask of the peers whose disk is gone for good */
 };
 
-#define drbd_request_for_each_peer(req, node) \
-	for (u32 __m = (req)->peers; __m && (node = __ffs64(__m), true); __m &= __m - 1)
+#define drbd_request_for_each_peer(req, node)				\
+	for (u32 __m = (req)->peers; __m && (node = __ffs64(__m), true); \
+	     __m &= __m - 1)
 
 /* Complete the master bio, fail it, or retry it as a new request */
 enum drbd_request_outcome {
@@ -124,7 +129,7 @@ enum drbd_request_outcome {
 
 /* Input and result of drbd_request_complete() */
 struct drbd_request_verdict {
-	bool error_all;				/* the device fails all I/O */
+	bool error_all;	/* the device fails all I/O */
 	/* on-no-quorum is io-error, and an open volume has none */
 	bool no_quorum;
 	bool stale_here; /* for a write: the local disk is not UpToDate */
@@ -152,6 +157,7 @@ u32 drbd_request_event(struct drbd_request *req, enum drbd_request_event event,
 		       int node, bool hold);
 u64 drbd_request_ok_nodes(const struct drbd_request *req, int own_id);
 u64 drbd_request_sent_nodes(const struct drbd_request *req);
+bool drbd_request_in_progress(const struct drbd_request *req);
 bool drbd_request_early_peer_ack(struct drbd_request *req, int own_id,
 				 u64 *nodes, u64 *sent);
 bool drbd_request_durable(const struct drbd_request *req, u64 stale);
@@ -197,6 +203,7 @@ static inline bool drbd_request_net_carries(u32 state, u16 net)
 					    net & DRBD_REQ_NET_MASK;
 }
 
+/* Is it a write for which the peer still owes a barrier ack? */
 static inline bool drbd_request_net_unconfirmed(u16 net)
 {
 	return (net & (NET_EXP_BARRIER | NET_DONE)) == NET_EXP_BARRIER;

@@ -171,9 +171,9 @@ static bool interval_finished(const struct drbd_interval_state *new,
 }
 
 /*
- * The sync target may already have a peer write that is still waiting here, and
- * its resync read must not return the older data. So these two go in arrival
- * order. Local writes are only sent once they are submitted.
+ * Was @a inserted before @b? A peer write and a resync read go in that order:
+ * the sync target may already have the write that still waits here, and must
+ * not get older data. Local writes are only sent once they are submitted.
  */
 static bool interval_older(const struct drbd_interval_state *a,
 			   const struct drbd_interval_state *b)

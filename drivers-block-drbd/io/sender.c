@@ -40,10 +40,9 @@ struct drbd_send_entry {
 	enum drbd_epoch_entry kind;
 	bool barrier;	/* send P_BARRIER first */
 	u32 barrier_nr;
-	bool dagtag;	/* send P_DAGTAG with @dagtag_before first */
-	u64 dagtag_before;
+	bool dagtag;	/* send P_DAGTAG first */
 	bool state;	/* send P_STATE first */
-	bool out_of_sync; /* P_OUT_OF_SYNC is not skipped */
+	bool out_of_sync; /* for DRBD_EPOCH_OUT_OF_SYNC: do send the packet */
 	bool more;	/* another packet follows at once */
 	struct drbd_wire_write write;
 	int error;
@@ -234,7 +233,8 @@ static struct drbd_req *drbd_sender_peek(struct drbd_connection *conn)
 
 /*
  * The peer does not get the write that ends at @dagtag. If it gets those of
- * another volume, resync requests may wait there for that position.
+ * another volume, resync requests may wait there for that position, so have the
+ * idle sender send P_DAGTAG.
  */
 void drbd_sender_skip_write(struct drbd_connection *conn, u64 dagtag)
 {
@@ -255,7 +255,12 @@ void drbd_sender_skip_write(struct drbd_connection *conn, u64 dagtag)
 	}
 }
 
-/* The dagtag at which the peer's write stream starts; reads have none. */
+static u64 drbd_req_dagtag_before(const struct drbd_req *req)
+{
+	return req->dagtag - (req->r.size >> SECTOR_SHIFT);
+}
+
+/* The dagtag before the next write to be sent to the peer; reads have none. */
 static u64 drbd_sender_start_dagtag(struct drbd_connection *conn)
 {
 	struct drbd_req *req = drbd_sender_peek(conn);
@@ -263,7 +268,7 @@ static u64 drbd_sender_start_dagtag(struct drbd_connection *conn)
 	for (; req; req = drbd_log_next(req)) {
 		if (req->r.state & DRBD_REQ_WRITE &&
 		    req->r.net[conn->node_id] & DRBD_REQ_NET_QUEUED)
-			return req->dagtag - (req->r.size >> SECTOR_SHIFT);
+			return drbd_req_dagtag_before(req);
 	}
 	return conn->res->dagtag.now;
 }
@@ -308,7 +313,7 @@ static bool drbd_write_needs_state(struct drbd_req *req,
 
 /*
  * Prepare @e for sending @req, if that is ready; it stays queued until it has
- * been sent. A @batch only takes data and reads that need no P_STATE.
+ * been sent. With @batch, refuse P_OUT_OF_SYNC and whatever may need P_STATE.
  */
 static bool drbd_sender_take(struct drbd_connection *conn, struct drbd_req *req,
 			     struct drbd_send_entry *e, bool batch)
@@ -348,7 +353,6 @@ static bool drbd_sender_take(struct drbd_connection *conn, struct drbd_req *req,
 	if (e->kind != DRBD_EPOCH_WRITE)
 		return true;
 	e->dagtag = drbd_dagtag_sending(&out->sent, req->dagtag, req->r.size);
-	e->dagtag_before = req->dagtag - (req->r.size >> SECTOR_SHIFT);
 	e->write = drbd_req_wire_write(req, net, repl);
 	return true;
 }
@@ -400,7 +404,8 @@ static int drbd_sender_send_request(struct drbd_connection *conn,
 		drbd_transport_send_begin(conn->transport, DRBD_DATA_STREAM);
 	}
 	if (!rv && e->dagtag)
-		rv = drbd_send_dagtag(conn, e->dagtag_before, DRBD_SEND_MORE);
+		rv = drbd_send_dagtag(conn, drbd_req_dagtag_before(req),
+				      DRBD_SEND_MORE);
 	if (rv)
 		return rv;
 	switch (e->kind) {
@@ -432,7 +437,7 @@ static void drbd_sender_request_sent(struct drbd_connection *conn,
 		event = DRBD_REQ_EV_OUT_OF_SYNC_SENT;
 	e->req->sent = get_jiffies_64();
 	if (!e->error && e->pd && e->kind == DRBD_EPOCH_WRITE &&
-	    !(e->req->r.state & DRBD_REQ_BATCH))
+	    !(e->req->r.state & DRBD_REQ_DISCARD))
 		e->pd->sent += e->req->r.size >> SECTOR_SHIFT;
 	drbd_req_event(e->req, event, conn->node_id, false);
 }
@@ -731,14 +736,12 @@ static void drbd_ack_work(struct work_struct *work)
 
 static void drbd_sender_barrier_timer(struct timer_list *timer)
 {
-	struct drbd_outgoing *out =
-		timer_container_of(out, timer, barrier_timer);
 	struct drbd_connection *conn =
-		container_of(out, struct drbd_connection, out);
+		timer_container_of(conn, timer, out.barrier_timer);
 
 	guard(spinlock_irqsave)(&conn->res->st.lock);
-	/* Usually a write has taken the barrier along. */
-	if (out->epoch.nr != conn->res->epoch.nr)
+	/* Usually P_BARRIER has already been sent with the next write. */
+	if (conn->out.epoch.nr != conn->res->epoch.nr)
 		drbd_sender_kick(conn);
 }
 
@@ -1026,7 +1029,7 @@ static bool drbd_congested(struct drbd_connection *conn,
 /*
  * Called for each write queued for the peer. If a congestion threshold is
  * reached, schedule drbd_ahead_work(); this write is still replicated. Until
- * the link has drained, the other volumes follow as they are written to.
+ * the link has drained, other UpToDate volumes follow as they are written to.
  */
 void drbd_ahead_check(struct drbd_connection *conn, struct drbd_device *dev)
 {
@@ -1034,10 +1037,12 @@ void drbd_ahead_check(struct drbd_connection *conn, struct drbd_device *dev)
 
 	lockdep_assert_held(&conn->res->st.lock);
 
-	if (conn->conf.on_congestion == DRBD_CONGESTION_BLOCK)
+	/* The peer may have switched to a synchronous protocol. */
+	if (conn->conf.on_congestion == DRBD_CONGESTION_BLOCK ||
+	    conn->conf.wire_protocol != DRBD_PROTOCOL_A)
 		return;
 	pd = xa_load(&conn->peer_devices, dev->volume);
-	if (!pd || pd->congested ||
+	if (!pd || pd->congested || drbd_req_disk(dev) != DRBD_D_UP_TO_DATE ||
 	    !(conn->out.congested || drbd_congested(conn, dev)))
 		return;
 	conn->out.congested = true;
@@ -1099,8 +1104,12 @@ void drbd_ahead_work(struct work_struct *work)
 	xa_for_each(&conn->peer_devices, i, pd) {
 		struct drbd_state_pd *sp = drbd_states_pd(st, conn->node_id, i);
 
-		/* A source first has to finish the bitmap exchange. */
+		/*
+		 * Only an UpToDate disk can do without the peer's. A source
+		 * first has to finish the bitmap exchange.
+		 */
 		if (pd->congested && sp && drbd_state_replicates(&sp->old) &&
+		    drbd_req_disk(pd->dev) == DRBD_D_UP_TO_DATE &&
 		    sp->old.repl != DRBD_R_STARTING_SYNC_S &&
 		    sp->old.repl != DRBD_R_WF_BITMAP_S)
 			sp->new.repl = DRBD_R_AHEAD;

@@ -23,7 +23,6 @@
 #include "../state/log.h"
 #include "../state/trace.h"
 #include "io.h"
-#include "route_rules.h"
 
 /* Limits of a batch of writes */
 #define BATCH_BIOS	32
@@ -41,7 +40,7 @@ struct drbd_direct_read {
 };
 
 static struct bio_set drbd_clone_bio_set;
-/* Separate, as its work waits for memory that other work items free. */
+/* Its own workqueue: drbd_request_work() waits for memory that others free. */
 static struct workqueue_struct *submit_wq;
 
 int drbd_submit_init(void)
@@ -97,6 +96,22 @@ static bool drbd_req_must_fail(struct drbd_device *dev, bool write)
 {
 	return drbd_io_state(dev)->error ||
 	       (write && dev->res->st.s.old.role != DRBD_ROLE_PRIMARY);
+}
+
+/* Say why @req fails. An empty flush stays silent: a reader may fsync(). */
+static void drbd_req_log_refusal(struct drbd_req *req)
+{
+	struct drbd_device *dev = req->dev;
+	bool write = op_is_write(req->op);
+
+	if (!req->r.size)
+		return;
+	if (write && dev->res->st.s.old.role != DRBD_ROLE_PRIMARY)
+		drbd_err_ratelimited(dev, "Rejected WRITE request, not in Primary role.\n");
+	else if (!drbd_io_state(dev)->accessible ||
+		 !drbd_req_must_fail(dev, write))
+		drbd_err_ratelimited(dev, "IO ERROR: neither local nor remote data, sector %llu+%u\n",
+				     req->sector, req->r.size >> SECTOR_SHIFT);
 }
 
 /* A new peer may have raised the block size since the bio was checked. */
@@ -274,7 +289,7 @@ static blk_status_t drbd_req_retry_write_copy(struct drbd_req *req)
 	struct bio *local = req->local;
 	blk_status_t status;
 
-	/* Without a private table it is never aborted, so master is valid. */
+	/* Without req->bvecs it is never aborted, so req->master is valid. */
 	if (req->bvecs)
 		local->bi_iter = (struct bvec_iter) { .bi_size = req->r.size };
 	else
@@ -497,6 +512,7 @@ static void drbd_req_begin_write(struct drbd_req *req, struct bio_list *submit)
 		return;
 	}
 	if (!io->accessible || drbd_req_must_fail(dev, true)) {
+		drbd_req_log_refusal(req);
 		drbd_req_drop_local_bio(req);
 		req->r.error = -EIO;
 		drbd_req_event(req, DRBD_REQ_EV_SUBMITTED, DRBD_NO_NODE, false);
@@ -686,7 +702,7 @@ static int drbd_read_pick_peer(struct drbd_req *req, bool local)
 		if (!conn->out.up || !sp || sp->old.disk != DRBD_D_UP_TO_DATE ||
 		    !conn->conf.allow_remote_read)
 			continue;
-		/* Its data is of an older generation; it may not know yet. */
+		/* With a bitmap UUID it has older data, even if UpToDate. */
 		if (local && dev->uuids.slots[i].uuid)
 			continue;
 		if (conn->conf.wire_protocol == DRBD_PROTOCOL_A)
@@ -735,10 +751,11 @@ static void drbd_req_begin_read(struct drbd_req *req, struct bio_list *submit)
 
 	req->epoch = dev->res->epoch.nr;
 	if (peer == DRBD_NO_NODE && !local) {
+		drbd_req_log_refusal(req);
 		drbd_req_drop_local_bio(req);
 		req->r.error = -EIO;
 	} else if (peer == DRBD_NO_NODE) {
-		/* Only for the flag, which lets a failed read be retried. */
+		/* Not logged, but DRBD_REQ_ON_LOG has a failed read retried. */
 		drbd_request_mark_logged(&req->r, false, false);
 		drbd_req_event(req, DRBD_REQ_EV_LOCAL_SUBMIT, DRBD_NO_NODE,
 			       false);
@@ -757,7 +774,7 @@ static u32 drbd_req_initial_state(blk_opf_t op)
 {
 	if (op_is_write(op))
 		return DRBD_REQ_WRITE |
-		       (drbd_op_discards_or_zeroes(op) ? DRBD_REQ_BATCH : 0);
+		       (drbd_op_discards_or_zeroes(op) ? DRBD_REQ_DISCARD : 0);
 	return op & REQ_RAHEAD ? DRBD_REQ_READ_AHEAD : 0;
 }
 
@@ -922,18 +939,21 @@ static void drbd_req_start(struct drbd_req *req, struct bio_list *submit)
 {
 	struct drbd_device *dev = req->dev;
 	bool write = op_is_write(req->op);
+	bool refused;
 
 	lockdep_assert_held(&dev->res->st.lock);
 
 	bdev_start_io_acct(req->master->bi_bdev, bio_op(req->master),
 			   req->begun);
-	req->counted = true;
 	req->iv.id = ++dev->res->serial;
 	hash_add(dev->res->requests, &req->hash, req->iv.id);
 	trace_drbd_request_queue(req);
 	drbd_req_drop_failed_disk(req);
 	/* Check here, so that restarted bios are checked again. */
-	if (drbd_req_must_fail(dev, write) || !drbd_req_is_aligned(req)) {
+	refused = drbd_req_must_fail(dev, write);
+	if (refused)
+		drbd_req_log_refusal(req);
+	if (refused || !drbd_req_is_aligned(req)) {
 		drbd_req_drop_local_bio(req);
 		drbd_req_dec_in_flight(req);
 		drbd_req_end_master(req, BLK_STS_IOERR);
@@ -992,7 +1012,7 @@ static void drbd_submit_defer(struct drbd_device *dev, struct bio_list *bios)
 	drbd_submit_kick(dev);
 }
 
-/* Returns true if there was something to do. */
+/* Submit the bios of drbd_submit_defer(). Returns false if there are none. */
 static bool drbd_req_process_deferred(struct drbd_device *dev)
 {
 	struct bio *next, *bio = xchg(&dev->deferred, NULL);
@@ -1010,8 +1030,8 @@ static bool drbd_req_process_deferred(struct drbd_device *dev)
 }
 
 /*
- * Ping first: peers lost together are detected one by one, and the next loss
- * may cost us quorum.
+ * Rotate the current UUID for a waiting bio. Ping first: peers that are lost
+ * together are detected one by one, and the next loss may cost us quorum.
  */
 static bool drbd_new_uuid_before_io(struct drbd_device *dev, bool write)
 {
@@ -1025,7 +1045,7 @@ static bool drbd_new_uuid_before_io(struct drbd_device *dev, bool write)
 	return !due || drbd_volume_new_uuid(dev, false);
 }
 
-/* Returns true if there may be more to do. */
+/* Try to admit the first waiting bio. Returns true if there may be more. */
 static bool drbd_req_process_waiting(struct drbd_device *dev)
 {
 	struct bio_list bios = BIO_EMPTY_LIST;
@@ -1110,14 +1130,19 @@ static bool drbd_direct_read_retry(struct drbd_device *dev, struct bio *master,
 		   !drbd_error_is_request_fault(blk_status_to_errno(status));
 	const struct drbd_io_state *io;
 
-	if (bad)
+	if (bad) {
+		drbd_log_local_error(dev, false, master->bi_iter.bi_sector,
+				     master->bi_iter.bi_size,
+				     blk_status_to_errno(status));
 		drbd_handle_io_error(dev);
+	}
 	/* See drbd_req_local_complete(). */
 	bad |= READ_ONCE(dev->backing->aborted);
 	guard(spinlock_irqsave)(&dev->res->st.lock);
 	io = drbd_io_state(dev);
 	if (bad)
-		drbd_oos_update(dev, ~0U, 0, master->bi_iter.bi_sector,
+		drbd_oos_update(dev, DRBD_BM_ALL_SLOTS, 0,
+				master->bi_iter.bi_sector,
 				master->bi_iter.bi_size);
 	if (bad && !io->error) {
 		/* The sectors are accounted by the retry. */

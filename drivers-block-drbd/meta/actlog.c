@@ -11,8 +11,8 @@
  * forever, as P_PEER_ACK releases extents in the order of the writes.
  *
  * A large write keeps its extents while it waits for more. Only the heads of
- * the queues for local and peer writes do so. They need up to 66 extents, hence
- * the minimum of 67 slots.
+ * the queues for local and peer writes do so. Each needs up to
+ * DRBD_AL_REQUEST_EXTENTS, so DRBD_AL_EXTENTS_MIN is more than twice that.
  */
 
 #include <linux/bitmap.h>
@@ -49,6 +49,7 @@ int drbd_actlog_attach(struct drbd_device *dev,
 	drbd_al_init(&al, slots, log->ring.blocks, 0, memory);
 	if (!conf->al_updates || !conf->bitmap)
 		drbd_al_disable(&al);
+	log->started = false;
 	log->durable = false;
 	log->error = 0;
 	guard(spinlock_irq)(&dev->res->st.lock);
@@ -81,6 +82,7 @@ void drbd_actlog_detach(struct drbd_device *dev)
 	kvfree(memory);
 }
 
+/* Is a write waiting for a free slot, or for the log to reopen? */
 static bool drbd_al_starving(const struct drbd_actlog *log)
 {
 	return !list_empty(&log->own) || !list_empty(&log->peers);
@@ -184,14 +186,12 @@ static int drbd_al_write_evicted(struct drbd_device *dev)
 {
 	const struct drbd_al_plan *plan = &dev->actlog.plan;
 	u32 evicted[DRBD_AL_UPDATES];
-	unsigned int i, nr = 0;
+	unsigned int i;
 
-	for (i = 0; i < plan->head.updates; i++) {
-		if (plan->change[i].evicted != DRBD_AL_FREE)
-			evicted[nr++] = plan->change[i].evicted;
-	}
+	for (i = 0; i < plan->head.updates; i++)
+		evicted[i] = plan->change[i].evicted;
 	return drbd_bm_write_extents(dev->backing, &dev->bm, &dev->bm_lock,
-				     evicted, nr);
+				     evicted, plan->head.updates);
 }
 
 /*
@@ -246,6 +246,14 @@ static int drbd_al_commit(struct drbd_device *dev)
 		bool write = !log->al.disabled && !log->error;
 
 		spin_unlock_irq(&log->lock);
+		/*
+		 * The end of an attach sets DRBD_MDF_PRIMARY_IND and admits
+		 * writes at once. A crash would not resync one that is on the
+		 * disk before that flag.
+		 */
+		if (!log->started)
+			drbd_md_sync(dev);
+		log->started = true;
 		if (write) {
 			int err = drbd_al_write_transaction(dev);
 
@@ -445,25 +453,10 @@ int drbd_actlog_set_updates(struct drbd_device *dev, bool updates)
 }
 
 /*
- * Block transactions; writes to active extents continue. The caller holds a
- * disk reference, and must call drbd_actlog_unlock() even on error.
- */
-int drbd_actlog_lock(struct drbd_device *dev)
-{
-	mutex_lock(&dev->actlog.commit);
-	return dev->actlog.error;
-}
-
-void drbd_actlog_unlock(struct drbd_device *dev)
-{
-	mutex_unlock(&dev->actlog.commit);
-}
-
-/*
  * Write the whole activity log to the new &drbd_backing.area, with layout
  * @ring. This is done even with al-updates off, because the tools reject
- * uninitialized blocks. The superblock that refers to the area flushes it. Call
- * after drbd_actlog_lock(), with &drbd_backing.io held.
+ * uninitialized blocks. The superblock that refers to the area flushes it. The
+ * caller holds &drbd_actlog.commit and &drbd_backing.io.
  */
 int drbd_actlog_rewrite(struct drbd_device *dev,
 			const struct drbd_al_ring *ring)
@@ -651,18 +644,19 @@ static void drbd_bm_mark_partial(struct drbd_device *dev, u32 cleared)
 	for (node = 0; cleared && node < DRBD_NODES; node++) {
 		const struct drbd_uuid_slot *slot = &dev->uuids.slots[node];
 
-		if (slot->bitmap_index >= 0 &&
-		    cleared & BIT(slot->bitmap_index))
+		if (cleared & drbd_bm_slot_mask(slot->bitmap_index))
 			dev->partial[node] = slot->uuid;
 	}
 }
 
 /*
  * Set all bits that the range touches in the slots @set, and clear those it
- * fully covers in the slots @clear. Clearing needs the state lock.
+ * fully covers in the slots @clear. Clearing needs the state lock. @writer is
+ * the peer whose write this is for, or DRBD_NO_NODE.
  */
-struct drbd_bm_changed drbd_oos_update(struct drbd_device *dev, u32 set,
-				       u32 clear, u64 sector, u32 bytes)
+struct drbd_bm_changed drbd_oos_update_by(struct drbd_device *dev, int writer,
+					  u32 set, u32 clear, u64 sector,
+					  u32 bytes)
 {
 	struct drbd_bm_range outer, inner;
 	struct drbd_bm_changed changed;
@@ -674,9 +668,17 @@ struct drbd_bm_changed drbd_oos_update(struct drbd_device *dev, u32 set,
 	/* No bits may be cleared in a slot while it is being sent. */
 	changed = drbd_bm_update(&dev->bm, set, outer, clear & ~dev->bm_sending,
 				 inner);
+	if (writer != DRBD_NO_NODE)
+		drbd_bm_note_writer(&dev->bm, set, writer);
 	spin_unlock_irqrestore(&dev->bm_lock, flags);
 	drbd_bm_mark_partial(dev, changed.cleared);
 	return changed;
+}
+
+struct drbd_bm_changed drbd_oos_update(struct drbd_device *dev, u32 set,
+				       u32 clear, u64 sector, u32 bytes)
+{
+	return drbd_oos_update_by(dev, DRBD_NO_NODE, set, clear, sector, bytes);
 }
 
 /* Set or clear the bits of a range for one peer, under the state lock. */

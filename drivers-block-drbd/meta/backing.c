@@ -76,7 +76,10 @@ static bool drbd_md_io_done(const unsigned int *pending, unsigned int depth)
 	return smp_load_acquire(pending) <= depth;
 }
 
-/* On error the I/O is still in flight; don't touch its bio or buffer. */
+/*
+ * Wait until at most @depth of the I/Os counted in @pending are left. On error
+ * they are still in flight; don't touch their bios or buffers.
+ */
 static int drbd_md_io_wait(struct drbd_backing *backing,
 			   const unsigned int *pending, unsigned int depth)
 {

@@ -115,7 +115,8 @@ static void drbd_bm_apply(struct drbd_device *dev, enum drbd_bm_op op,
 		for_each_set_bit(slot, &slots, bm->layout.slots) {
 			if (op == DRBD_BM_OP_SET)
 				drbd_bm_set(bm, slot, step);
-			else if (op < DRBD_BM_OP_COPY)
+			else if (op == DRBD_BM_OP_CLEAR ||
+				 op == DRBD_BM_OP_CLEAR_OBSOLETE)
 				drbd_bm_clear(bm, slot, step);
 			else
 				drbd_bm_copy(bm, from, slot, step,
@@ -171,10 +172,10 @@ void drbd_bm_clear_obsolete(struct drbd_device *dev, int slot)
 }
 
 /*
- * Note that the bits for @nodes mark no real difference. They are kept until
+ * Record that the bits for @nodes mark no real difference. They are kept until
  * both disks are UpToDate and connected. If a Primary has lost a node and its
- * new current UUID has yet to arrive, conclusions from UUIDs may be stale, so
- * nothing is marked.
+ * new current UUID has yet to arrive (&drbd_device.left_out), conclusions from
+ * UUIDs may be stale, so nothing is marked.
  */
 void drbd_bm_mark_obsolete(struct drbd_device *dev, u64 nodes)
 {
@@ -257,8 +258,8 @@ void drbd_bm_clear_unless_written(struct drbd_device *dev, int node)
 }
 
 /*
- * One node's slot also describes what another node lacks, unless the first has
- * been partly resynced since. Bits are then missing, so set all of them.
+ * Call after copying the slot of node @todo->from to slot @to. If that node has
+ * been partly resynced meanwhile, bits are missing, so set all of them.
  */
 static void drbd_bm_slot_copy_recheck(struct drbd_device *dev,
 				      struct drbd_bitmap_todo *todo, int to)
@@ -369,7 +370,7 @@ static void drbd_set_peer_flags(struct drbd_device *dev, int node, u32 flags)
 /*
  * Allocate a bitmap slot for @node if it has none. Peers can be configured
  * without one as long as they stay StandAlone. Does nothing if diskless.
- * Returns -ENOSPC if no slot is free.
+ * Returns -ENOSPC if no slot is free, or if the disk has no bitmap.
  */
 int drbd_volume_assign_slot(struct drbd_device *dev, int node)
 {
@@ -396,13 +397,14 @@ int drbd_volume_assign_slot(struct drbd_device *dev, int node)
 
 /*
  * Release the bitmap slot of @node, keeping only the DRBD_MDF_* flags in @keep.
- * To forget the node, pass 0; it must then have no connection. Does nothing if
- * diskless.
+ * To forget the node, pass 0; it must then have no connection. If diskless,
+ * this only affects the writes in flight.
  */
 int drbd_volume_forget_peer(struct drbd_device *dev, int node, u32 keep)
 {
 	int slot, vacant, err = -EINVAL;
 
+	drbd_meta_ops->forget_acks(dev, node);
 	if (!drbd_get_ldev(dev))
 		return 0;
 	if (node == dev->res->node_id)
@@ -429,7 +431,7 @@ int drbd_volume_forget_peer(struct drbd_device *dev, int node, u32 keep)
 	}
 	spin_lock_irq(&dev->res->st.lock);
 	drbd_uuid_forget_peer(&dev->uuids, node, keep);
-	/* It may have had newer data than an Outdated disk. */
+	/* @node may have had newer data than our Outdated disk. */
 	if (dev->last_good)
 		dev->rivals = 0;
 	drbd_set_peer_flags(dev, node, dev->uuids.slots[node].flags);

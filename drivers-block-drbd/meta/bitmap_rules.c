@@ -92,15 +92,8 @@ static struct drbd_bm_range bm_clip_sectors(const struct drbd_bm_layout *layout,
 struct drbd_bm_range drbd_bm_range_outer(const struct drbd_bm_layout *layout,
 					 u64 sector, u32 bytes)
 {
-	struct drbd_bm_range range = bm_clip_sectors(layout, sector, bytes);
-	unsigned int sector_shift = layout->shift - DRBD_SECTOR_SHIFT;
-
-	if (range.start >= range.end)
-		return empty_range;
-	return (struct drbd_bm_range) {
-		.start = range.start >> sector_shift,
-		.end = ((range.end - 1) >> sector_shift) + 1,
-	};
+	return drbd_bm_rescale(bm_clip_sectors(layout, sector, bytes),
+			       DRBD_SECTOR_SHIFT, layout->shift);
 }
 
 /*
@@ -222,8 +215,10 @@ static void bm_account(struct drbd_bitmap *bm, unsigned int slot,
 {
 	bm->weight[slot] += set;
 	bm->weight[slot] -= cleared;
-	if (!bm->weight[slot])
+	if (!bm->weight[slot]) {
 		bm->grown &= ~BIT(slot);
+		bm->writers[slot] = 0;
+	}
 	if (set || cleared)
 		__set_bit(page, bm->buffer.dirty);
 	if (cleared)
@@ -443,6 +438,30 @@ struct drbd_bm_changed drbd_bm_update(struct drbd_bitmap *bm,
 	return changed;
 }
 
+/* Record that a write of peer @node has set bits in @slots. */
+void drbd_bm_note_writer(struct drbd_bitmap *bm, u32 slots, int node)
+{
+	unsigned int slot;
+
+	for (slot = 0; slot < bm->layout.slots; slot++) {
+		if (slots & BIT(slot))
+			bm->writers[slot] |= BIT(node);
+	}
+}
+
+/* Mask of the slots that may have bits from writes of a peer but @node. */
+u32 drbd_bm_written_by_others(const struct drbd_bitmap *bm, int node)
+{
+	unsigned int slot;
+	u32 slots = 0;
+
+	for (slot = 0; slot < bm->layout.slots; slot++) {
+		if (bm->writers[slot] & ~BIT(node))
+			slots |= BIT(slot);
+	}
+	return slots;
+}
+
 /* Overwrite @bits in slot @to with those in @from, or @merge them into it. */
 u64 drbd_bm_copy(struct drbd_bitmap *bm, int from, int to,
 		 struct drbd_bm_range bits, bool merge)
@@ -461,6 +480,8 @@ u64 drbd_bm_copy(struct drbd_bitmap *bm, int from, int to,
 		changed += bm_update_word(bm, to, index,
 					  merge ? mask & word : mask, word);
 	}
+	if (bm->weight[to])
+		bm->writers[to] |= bm->writers[from];
 	return changed;
 }
 

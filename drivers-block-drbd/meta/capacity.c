@@ -22,16 +22,17 @@
 #include "meta.h"
 #include "size_rules.h"
 
+/* The geometry of a device after a resize */
 struct drbd_resize_ctx {
 	struct drbd_device *dev;
 	struct drbd_backing *backing;
 	u64 sectors;
-	bool clean;
+	bool clean;		/* as in struct drbd_resize_args */
 	struct drbd_md_layout layout;
 	struct drbd_md_area area;
 	struct drbd_al_ring ring;
 	struct drbd_bm_layout bits;
-	struct drbd_bm_buffer buffer;
+	struct drbd_bm_buffer buffer;	/* empty once the bitmap has taken it */
 	unsigned int pages;	/* of the old bitmap */
 };
 
@@ -87,6 +88,7 @@ static bool drbd_resize_md_overlaps(const struct drbd_resize_ctx *ctx)
 	return from->first <= to->last && to->first <= from->last;
 }
 
+/* Resize the in-memory bitmap; if @moving, all its pages become dirty. */
 static void drbd_resize_swap_bitmap(struct drbd_resize_ctx *ctx, bool moving)
 {
 	struct drbd_device *dev = ctx->dev;
@@ -161,7 +163,7 @@ static int drbd_resize_move_md(struct drbd_resize_ctx *ctx)
 	dev->sb.layout = ctx->layout;
 	dev->sb.effective_size = ctx->sectors;
 	err = err ?: drbd_md_write_superblock(dev, backing, false);
-	/* The disk fails; the old location is still the valid one. */
+	/* The caller fails the disk; the old location is still valid. */
 	if (err && !overlaps) {
 		backing->area = from;
 		dev->sb.layout = layout;
@@ -195,7 +197,9 @@ static int drbd_resize_update_md(struct drbd_resize_ctx *ctx)
 	bool moving = drbd_resize_moves_md(ctx);
 	int err;
 
-	err = drbd_actlog_lock(dev);
+	/* Block activity log transactions; writes to active extents go on. */
+	mutex_lock(&dev->actlog.commit);
+	err = dev->actlog.error;
 	if (!err) {
 		mutex_lock(&ctx->backing->bitmap_io);
 		if (dev->disk_conf.bitmap) {
@@ -211,7 +215,7 @@ static int drbd_resize_update_md(struct drbd_resize_ctx *ctx)
 		}
 		mutex_unlock(&ctx->backing->bitmap_io);
 	}
-	drbd_actlog_unlock(dev);
+	mutex_unlock(&dev->actlog.commit);
 	if (!err && !moving)
 		err = drbd_resize_write_md(ctx);
 	if (err) {
@@ -229,31 +233,30 @@ static int drbd_resize_update_md(struct drbd_resize_ctx *ctx)
 static int drbd_resize_ldev(struct drbd_device *dev,
 			    const struct drbd_resize_args *to)
 {
-	struct drbd_resize_ctx *ctx = kzalloc_obj(*ctx, GFP_NOIO);
+	struct drbd_resize_ctx ctx = {
+		.dev = dev,
+		.backing = dev->backing,
+		.sectors = to->sectors,
+		.clean = to->clean,
+	};
 	int err;
 
-	if (!ctx)
-		return -ENOMEM;
-	ctx->dev = dev;
-	ctx->backing = dev->backing;
-	ctx->sectors = to->sectors;
-	ctx->clean = to->clean;
-	err = drbd_resize_plan_layout(ctx, to);
-	if (err || (!drbd_resize_moves_md(ctx) &&
-		    to->sectors == dev->sb.effective_size &&
-		    to->sectors == dev->bm.layout.capacity))
-		goto out;
-	ctx->pages = dev->bm.layout.pages;
-	err = drbd_bitmap_alloc(&ctx->buffer, ctx->pages, ctx->bits.pages);
+	err = drbd_resize_plan_layout(&ctx, to);
 	if (err)
-		goto out;
+		return err;
+	if (!drbd_resize_moves_md(&ctx) &&
+	    to->sectors == dev->sb.effective_size &&
+	    to->sectors == dev->bm.layout.capacity)
+		return 0;
+	ctx.pages = dev->bm.layout.pages;
+	err = drbd_bitmap_alloc(&ctx.buffer, ctx.pages, ctx.bits.pages);
+	if (err)
+		return err;
 	/* When shrinking, first stop new I/O beyond the new end. */
 	if (to->sectors < get_capacity(dev->disk))
 		set_capacity_and_notify(dev->disk, to->sectors);
-	err = drbd_resize_update_md(ctx);
-	drbd_bitmap_free(&ctx->buffer, ctx->pages, ctx->bits.pages);
-out:
-	kfree(ctx);
+	err = drbd_resize_update_md(&ctx);
+	drbd_bitmap_free(&ctx.buffer, ctx.pages, ctx.bits.pages);
 	return err;
 }
 
@@ -286,13 +289,13 @@ int drbd_volume_resize(struct drbd_device *dev,
  */
 
 static void drbd_limits_of_disk(struct drbd_device *dev,
-				struct drbd_limits_disk *disk)
+				struct drbd_limits *disk)
 {
 	struct block_device *bdev = drbd_data_bdev(dev->backing);
 	const struct queue_limits *lim = bdev_limits(bdev);
 	u64 max_bytes = (u64)lim->max_hw_sectors << SECTOR_SHIFT;
 
-	*disk = (struct drbd_limits_disk) {
+	*disk = (struct drbd_limits) {
 		.max_bio_size = min_t(u64, max_bytes, DRBD_MAX_BIO_SIZE),
 		.logical_block_size = lim->logical_block_size,
 		.physical_block_size = lim->physical_block_size,
@@ -356,16 +359,15 @@ static unsigned int drbd_limits_collect_peers(struct drbd_device *dev,
  * constraints apply. Take only these from the stacked limits: the rest would
  * enable zones, atomic writes and secure erase, and override sysfs settings.
  */
-static void drbd_limits_stack_bdev(struct drbd_device *dev,
-				   struct block_device *bdev,
+static void drbd_limits_stack_bdev(struct drbd_device *dev, bool has_disk,
 				   struct queue_limits *lim)
 {
 	struct queue_limits stacked;
 
 	blk_set_stacking_limits(&stacked);
-	if (bdev)
-		queue_limits_stack_bdev(&stacked, bdev, 0,
-					dev->disk->disk_name);
+	if (has_disk)
+		queue_limits_stack_bdev(&stacked, drbd_data_bdev(dev->backing),
+					0, dev->disk->disk_name);
 	lim->dma_alignment = stacked.dma_alignment;
 	lim->seg_boundary_mask = stacked.seg_boundary_mask;
 	lim->virt_boundary_mask = stacked.virt_boundary_mask;
@@ -445,7 +447,7 @@ void drbd_update_limits(struct drbd_device *dev)
 		.block_size = dev->conf.block_size,
 		.discard_granularity = dev->conf.discard_granularity,
 	};
-	struct drbd_limits_disk disk;
+	struct drbd_limits disk;
 	struct drbd_limits_peer *peers;
 	struct drbd_limits limits;
 	struct queue_limits lim;
@@ -457,9 +459,7 @@ void drbd_update_limits(struct drbd_device *dev)
 	/* Lock first, so that the last updater also has the newest inputs. */
 	lim = queue_limits_start_update(dev->disk->queue);
 	has_disk = drbd_get_ldev(dev);
-	drbd_limits_stack_bdev(dev,
-			       has_disk ? drbd_data_bdev(dev->backing) : NULL,
-			       &lim);
+	drbd_limits_stack_bdev(dev, has_disk, &lim);
 	if (has_disk) {
 		drbd_limits_of_disk(dev, &disk);
 		drbd_put_ldev(dev);
@@ -501,7 +501,7 @@ void drbd_volume_fix_block_size(struct drbd_device *dev, bool fixed)
 /* The max_bio_size to send in P_SIZES, in bytes. */
 u32 drbd_volume_max_bio(struct drbd_device *dev, unsigned int protocol)
 {
-	struct drbd_limits_disk disk;
+	struct drbd_limits disk;
 
 	if (!drbd_get_ldev(dev))
 		return drbd_protocol_max_bio(protocol);

@@ -18,10 +18,9 @@
 
 #define HELPER_SIZE	80
 
-/*
- * Number of environment variables, not counting those per volume; size of one
- */
+/* Number of environment variables, not counting those per volume */
 #define ENV_FIXED_VARS	16
+/* Size of one "NAME=value" */
 #define ENV_VAR_SIZE	(32 + sizeof_field(struct drbd_disk_conf, backing_dev))
 
 static char usermode_helper[HELPER_SIZE] = "/sbin/drbdadm";
@@ -60,9 +59,9 @@ struct drbd_helper_call {
 	const char *name;
 	char program[HELPER_SIZE];
 	char resource[DRBD_NAME_SIZE];
-	char *text;
-	unsigned int size;
-	unsigned int n;
+	char *text;		/* where the next string goes */
+	unsigned int size;	/* capacity of @var, without the final NULL */
+	unsigned int n;		/* entries used */
 	char *var[];
 };
 

@@ -22,8 +22,6 @@
 #include "uuid_rules.h"
 
 struct drbd_backing;
-struct drbd_device;
-struct drbd_disk_conf;
 
 /* Fault injection */
 
@@ -70,7 +68,7 @@ struct drbd_md_io {
 	struct bio bio;
 	struct bio_vec vec;
 	struct drbd_backing *backing;
-	unsigned int pending;
+	unsigned int pending;	/* 1 while @bio is in flight */
 };
 
 /* Peer or resync I/O that is subject to disk-timeout */
@@ -105,7 +103,7 @@ struct drbd_backing {
 	struct drbd_md_io flush;
 	struct drbd_md_io block_io;
 	void *spare;		/* replaces @block after a timeout */
-	void *lost;		/* old @block of timed-out I/O */
+	void *lost;		/* old @block, still owned by timed-out I/O */
 	unsigned long timeout;	/* disk-timeout in jiffies; 0 for none */
 	bool interruptible;	/* a signal aborts; during the attach */
 	bool aborted;		/* all further metadata I/O fails */
@@ -165,15 +163,18 @@ int drbd_issue_discard(struct block_device *bdev, u64 sector, u32 bytes,
  * struct drbd_meta_ops - calls from meta/ to the layers above
  * @abort_requests: the disk has failed and its I/O may never complete; let the
  *   requests complete without it. Any context.
+ * @forget_acks: the node's disk is gone for good, so its acks for the writes in
+ *   flight no longer count. Takes the state lock.
  * @schedule_resync_request: the state changed; ask a peer for a resync if the
  *   disk needs one. Called under the state lock.
  * @both_up_to_date: our disk and that of the node are UpToDate and Established.
- *   Called under the state lock.
+ *   Its last argument voids earlier findings. Called under the state lock.
  */
 struct drbd_meta_ops {
 	void (*abort_requests)(struct drbd_device *dev);
+	void (*forget_acks)(struct drbd_device *dev, int node);
 	void (*schedule_resync_request)(struct drbd_device *dev);
-	void (*both_up_to_date)(struct drbd_device *dev, int node);
+	void (*both_up_to_date)(struct drbd_device *dev, int node, bool anew);
 };
 
 extern const struct drbd_meta_ops *drbd_meta_ops;
@@ -258,7 +259,7 @@ struct drbd_al_ref {
 	u32 incarnation;	/* of the log, when it was referenced */
 	bool boundary;		/* covers the start of an extent: prefetch */
 	bool queued;		/* waits for a slot */
-	bool logged;		/* the argument for @got */
+	bool logged;		/* the @ok to pass to @got */
 	/*
 	 * called after waiting, once the transaction is on disk; with @ok false
 	 * if the disk is failing or detaching. May sleep.
@@ -272,8 +273,6 @@ int drbd_actlog_attach(struct drbd_device *dev,
 int drbd_actlog_resize(struct drbd_device *dev, u32 extents);
 int drbd_actlog_set_updates(struct drbd_device *dev, bool updates);
 void drbd_actlog_detach(struct drbd_device *dev);
-int drbd_actlog_lock(struct drbd_device *dev);
-void drbd_actlog_unlock(struct drbd_device *dev);
 int drbd_actlog_rewrite(struct drbd_device *dev,
 			const struct drbd_al_ring *ring);
 
@@ -287,6 +286,9 @@ bool drbd_actlog_put(struct drbd_device *dev, struct drbd_al_ref *ex);
 bool drbd_actlog_in_use(struct drbd_device *dev, u64 sector, u32 bytes);
 
 void drbd_bm_slot_to_node_map(struct drbd_device *dev, s8 *slot_node);
+struct drbd_bm_changed drbd_oos_update_by(struct drbd_device *dev, int writer,
+					  u32 set, u32 clear, u64 sector,
+					  u32 bytes);
 struct drbd_bm_changed drbd_oos_update(struct drbd_device *dev, u32 set,
 				       u32 clear, u64 sector, u32 bytes);
 void drbd_oos_update_peer(struct drbd_device *dev, int node, u64 sector,

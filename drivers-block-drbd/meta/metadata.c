@@ -94,7 +94,7 @@ void drbd_volume_uuid_env(struct drbd_device *dev, struct drbd_uuid_env *env)
 				       (pd->told.flags & DRBD_UUID_FLAG_STABLE),
 			.uuids = pd && pd->uuids_valid ? &pd->uuids : NULL,
 		};
-		/* It has our UUID already, so that is no sign of a resync. */
+		/* Inconsistent despite our UUID, and not being resynced */
 		if (pd && sp->old.repl == DRBD_R_OFF &&
 		    sp->old.disk == DRBD_D_INCONSISTENT &&
 		    !(pd->uuids.flags & DRBD_UUID_FLAG_SYNC_TARGET) &&
@@ -177,9 +177,9 @@ u64 drbd_bm_partial_nodes(const struct drbd_device *dev)
 }
 
 /*
- * Before reporting that we became stable, note in &drbd_device.settled whether
- * we claim newer data than the peer. Clear that after a comparison. See &struct
- * drbd_uuid_flag_input.
+ * With @got_stable, we are about to send DRBD_UUID_FLAG_GOT_STABLE: record in
+ * &drbd_device.settled whether we claim newer data than the peer. Without it,
+ * the UUIDs have been compared, and that claim is dropped.
  */
 void drbd_uuid_mark_settled(struct drbd_peer_device *pd, bool got_stable)
 {
@@ -227,6 +227,11 @@ void drbd_device_state_changed(struct drbd_device *dev)
 	for (c = 0; d >= 0 && c < s->nconn; c++) {
 		if (drbd_state_pd(s, d, c)->old.repl != DRBD_R_OFF)
 			dev->doubted &= ~drbd_node_mask(s->conn[c].node_id);
+		/* Others may resync a far member, and fail to tell us. */
+		if (drbd_state_pd(s, d, c)->old.repl == DRBD_R_OFF &&
+		    s->old.role != DRBD_ROLE_PRIMARY &&
+		    s->old.members & drbd_node_mask(s->conn[c].node_id))
+			dev->uuids.attached = dev->uuids.current_uuid;
 		/* Its acks count again once it is resynced or in sync. */
 		if (drbd_repl_is_source(drbd_state_pd(s, d, c)->old.repl) ||
 		    drbd_both_up_to_date(s, d, c))
@@ -238,7 +243,8 @@ void drbd_device_state_changed(struct drbd_device *dev)
 		dev->write_failed &= ~drbd_node_mask(s->conn[c].node_id);
 		if (!drbd_oos_from_writes(dev, s->conn[c].node_id))
 			dev->synced &= ~drbd_node_mask(s->conn[c].node_id);
-		drbd_meta_ops->both_up_to_date(dev, s->conn[c].node_id);
+		drbd_meta_ops->both_up_to_date(dev, s->conn[c].node_id,
+					       s->dev[d].disks_changed);
 	}
 }
 
@@ -256,7 +262,7 @@ void drbd_device_bits_set(struct drbd_device *dev, u32 slots)
 
 		if (drbd_both_up_to_date(s, d, c) &&
 		    slots & drbd_bm_slot_mask(dev->uuids.slots[node].bitmap_index))
-			drbd_meta_ops->both_up_to_date(dev, node);
+			drbd_meta_ops->both_up_to_date(dev, node, true);
 	}
 }
 
@@ -264,16 +270,16 @@ void drbd_device_bits_set(struct drbd_device *dev, u32 slots)
 bool drbd_uuids_frozen(struct drbd_device *dev)
 {
 	struct drbd_states *st = &dev->res->st;
-	bool held = false;
 	unsigned int c;
 	int d;
 
-	spin_lock_irq(&st->lock);
+	guard(spinlock_irq)(&st->lock);
 	d = drbd_states_dev(st, dev->volume);
-	for (c = 0; d >= 0 && c < st->s.nconn; c++)
-		held |= drbd_state_pd(&st->s, d, c)->handshake_running;
-	spin_unlock_irq(&st->lock);
-	return held;
+	for (c = 0; d >= 0 && c < st->s.nconn; c++) {
+		if (drbd_state_pd(&st->s, d, c)->handshake_running)
+			return true;
+	}
+	return false;
 }
 
 /*
@@ -294,7 +300,7 @@ bool drbd_generation_lock(struct drbd_device *dev)
 	return false;
 }
 
-/* The flags that may be written now; @all is false if some must wait. */
+/* The flags to write now; @all is false if some must wait for the bitmap. */
 static u32 drbd_md_storable_flags(struct drbd_device *dev, bool *all)
 {
 	struct drbd_states *st = &dev->res->st;

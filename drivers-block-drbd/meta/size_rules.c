@@ -370,7 +370,7 @@ bool drbd_bio_within_limits(u32 logical_block_size, u64 sector, u32 bytes)
 }
 
 static void limits_stack_disk(struct drbd_limits *limits,
-			      const struct drbd_limits_disk *disk)
+			      const struct drbd_limits *disk)
 {
 	limits->max_bio_size = min(limits->max_bio_size, disk->max_bio_size);
 	limits->logical_block_size =
@@ -395,7 +395,7 @@ static void limits_stack_peer(struct drbd_limits *limits,
 }
 
 static void limits_set_discard(struct drbd_limits *limits, u32 option,
-			       const struct drbd_limits_disk *disk, bool trim,
+			       const struct drbd_limits *disk, bool trim,
 			       bool wsame)
 {
 	u32 granularity = option;
@@ -420,7 +420,7 @@ static void limits_set_discard(struct drbd_limits *limits, u32 option,
 
 /* Stack the limits of @disk (NULL if diskless) and of @count @peers. */
 void drbd_limits_stack(const struct drbd_limits_options *options,
-		       const struct drbd_limits_disk *disk,
+		       const struct drbd_limits *disk,
 		       const struct drbd_limits_peer *peers, unsigned int count,
 		       struct drbd_limits *limits)
 {
@@ -486,15 +486,6 @@ unsigned int drbd_discard_peer_flags(unsigned int flags, bool can_discard,
 						  flags | DRBD_DISCARD_ZERO_OUT;
 }
 
-static void discard_split_off(struct drbd_discard_range *left,
-			      struct drbd_discard_range *piece, u32 sectors)
-{
-	piece->sector = left->sector;
-	piece->sectors = sectors;
-	left->sector += sectors;
-	left->sectors -= sectors;
-}
-
 /* Split the next @piece off @left; false if nothing is left. */
 bool drbd_discard_next(const struct drbd_discard_geometry *geometry,
 		       unsigned int flags, struct drbd_discard_range *left,
@@ -502,28 +493,27 @@ bool drbd_discard_next(const struct drbd_discard_geometry *geometry,
 		       enum drbd_discard_op *op)
 {
 	u32 chunk = geometry->granularity;
-	u32 in_chunk, whole;
+	u32 sectors = left->sectors;
+	u32 in_chunk;
 
-	if (!left->sectors)
+	if (!sectors)
 		return false;
-	*op = DRBD_DISCARD_ZERO;
-	if (!(flags & DRBD_DISCARD_TRIM))
-		*op = DRBD_DISCARD_ZERO_KEEP;
-	if (flags != DRBD_DISCARD_TRIM || !geometry->max ||
-	    left->sectors < chunk) {
-		discard_split_off(left, piece, left->sectors);
-		return true;
+	*op = flags & DRBD_DISCARD_TRIM ? DRBD_DISCARD_ZERO :
+					  DRBD_DISCARD_ZERO_KEEP;
+	if (flags == DRBD_DISCARD_TRIM && geometry->max && sectors >= chunk) {
+		div_u64_rem(left->sector + chunk - geometry->offset, chunk,
+			    &in_chunk);
+		if (!in_chunk) {
+			*op = DRBD_DISCARD;
+			sectors = min(sectors - sectors % chunk, geometry->max);
+		} else if (sectors / 2 >= chunk) {
+			/* Zero up to the next chunk; a whole one follows. */
+			sectors = chunk - in_chunk;
+		}
 	}
-
-	div_u64_rem(left->sector + chunk - geometry->offset, chunk, &in_chunk);
-	if (in_chunk) {
-		discard_split_off(left, piece,
-				  left->sectors / 2 < chunk ? left->sectors :
-							      chunk - in_chunk);
-		return true;
-	}
-	whole = left->sectors - left->sectors % chunk;
-	*op = DRBD_DISCARD;
-	discard_split_off(left, piece, min(whole, geometry->max));
+	piece->sector = left->sector;
+	piece->sectors = sectors;
+	left->sector += sectors;
+	left->sectors -= sectors;
 	return true;
 }

@@ -154,20 +154,6 @@ struct drbd_limits_options {
 	u32 discard_granularity;	/* 0: off; or DRBD_GRANULARITY_UNSET */
 };
 
-/*
- * Limits of the backing device, in bytes except @max_discard, which is in
- * sectors and 0 if discard is unsupported
- */
-struct drbd_limits_disk {
-	u32 max_bio_size;
-	u32 logical_block_size;
-	u32 physical_block_size;
-	u32 io_min;
-	u32 max_discard;
-	u32 discard_granularity;
-	bool rotational;
-};
-
 /* Features and limits of a peer; sizes are in bytes, 0 if not reported */
 struct drbd_limits_peer {
 	bool considered;	/* it sent its sizes on this connection */
@@ -184,10 +170,11 @@ struct drbd_limits_peer {
 };
 
 /*
- * The resulting queue limits, in bytes except @max_discard and
- * @max_write_zeroes, which are in sectors (0 if unsupported).
+ * Queue limits of a DRBD device or its backing device, in bytes except
+ * @max_discard and @max_write_zeroes, which are in sectors (0 if unsupported).
+ * @max_write_zeroes of the backing device is not used.
  *
- * The other features are constant: stable writes are on; secure erase, zone
+ * DRBD's other features are constant: stable writes are on; secure erase, zone
  * append, atomic writes, nowait and unmapping write-zeroes are off.
  */
 struct drbd_limits {
@@ -205,7 +192,7 @@ u32 drbd_protocol_max_bio(unsigned int protocol);
 bool drbd_peer_limits_valid(const struct drbd_limits_peer *peer);
 bool drbd_bio_within_limits(u32 logical_block_size, u64 sector, u32 bytes);
 void drbd_limits_stack(const struct drbd_limits_options *options,
-		       const struct drbd_limits_disk *disk,
+		       const struct drbd_limits *disk,
 		       const struct drbd_limits_peer *peers, unsigned int count,
 		       struct drbd_limits *limits);
 

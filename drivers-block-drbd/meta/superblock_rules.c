@@ -852,16 +852,26 @@ u32 drbd_md_flags_to_store(u32 stored, u32 flags, bool settled)
 }
 
 /*
- * A Primary that crashed with the activity log disabled has lost out-of-sync
- * bits that were only in memory. All bits must then be considered set.
- * DRBD_MDF_CRASHED_PRIMARY alone may be left over from an earlier crash.
+ * A crash with the activity log disabled loses the out-of-sync bits that were
+ * only in memory. Returns the mask of the slots that must be set completely: on
+ * a Primary all, on a Secondary the vacant ones and those of nodes that were
+ * left behind. DRBD_MDF_CRASHED_PRIMARY alone may be from an earlier crash.
  */
-bool drbd_md_bits_lost(u32 flags)
+u32 drbd_md_lost_slots(const struct drbd_sb *sb)
 {
-	const u32 all = DRBD_MDF_CRASHED_PRIMARY | DRBD_MDF_PRIMARY_IND |
-			DRBD_MDF_AL_DISABLED;
+	u32 slots = U32_MAX;
+	int i;
 
-	return (flags & all) == all;
+	if (!(sb->flags & DRBD_MDF_PRIMARY_IND) ||
+	    !(sb->flags & DRBD_MDF_AL_DISABLED))
+		return 0;
+	if (sb->flags & DRBD_MDF_CRASHED_PRIMARY)
+		return slots;
+	for (i = 0; i < DRBD_NODES; i++) {
+		if (sb->peers[i].bitmap_index >= 0 && !sb->peers[i].bitmap_uuid)
+			slots &= ~BIT(sb->peers[i].bitmap_index);
+	}
+	return slots;
 }
 
 /*

@@ -141,7 +141,7 @@ int drbd_md_check_shrink(const struct drbd_sb *sb, u64 new_size, u64 disk_size,
 bool drbd_md_degraded(u32 flags, u32 peer_flags, enum drbd_node_role role);
 
 u32 drbd_md_flags_to_store(u32 stored, u32 flags, bool settled);
-bool drbd_md_bits_lost(u32 flags);
+u32 drbd_md_lost_slots(const struct drbd_sb *sb);
 u64 drbd_md_resync_peers(const struct drbd_sb *sb);
 u64 drbd_md_excess_nodes(const struct drbd_sb *sb, int own_node_id,
 			 u64 configured);

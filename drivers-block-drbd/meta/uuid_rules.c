@@ -14,7 +14,9 @@
  * harmless, so slots are filled even for nodes never seen. A UUID dropped from
  * a slot goes to the history, where it still proves a common ancestor.
  *
- * The caller holds the lock of the UUID set.
+ * Terms: a node is "left behind" if it keeps the old generation. The "exposed"
+ * UUID is that of the data that applications last saw. A peer's "view" is the
+ * UUID set that it last sent us. The caller holds the state lock.
  */
 
 #include <linux/bitfield.h>
@@ -172,9 +174,8 @@ u64 drbd_uuid_max_dagtag(const struct drbd_uuids *ids)
 	int n;
 
 	for (n = 0; n < DRBD_NODES; n++) {
-		if (n != ids->self && ids->slots[n].uuid &&
-		    ids->slots[n].dagtag > dagtag)
-			dagtag = ids->slots[n].dagtag;
+		if (n != ids->self && ids->slots[n].uuid)
+			dagtag = max(dagtag, ids->slots[n].dagtag);
 	}
 	return dagtag;
 }
@@ -225,7 +226,7 @@ int drbd_uuid_free_index(const struct drbd_uuids *ids)
 static bool uuid_peer_left_behind(const struct drbd_uuid_peer *peer,
 				  const struct drbd_uuid_slot *slot, bool weak)
 {
-	/* A connected client: there is no bitmap to go with a UUID. */
+	/* Intentionally diskless: there is no bitmap to go with a UUID. */
 	if (peer->disk == DRBD_D_DISKLESS &&
 	    !(slot->flags & DRBD_MDF_HAVE_BITMAP))
 		return false;
@@ -257,7 +258,7 @@ u64 drbd_uuid_save_in_slots(struct drbd_uuids *ids,
 	u64 prev = drbd_uuid_unset(ids->current_uuid) ? fresh :
 							ids->current_uuid;
 	unsigned long used = uuid_used_bitmap_indexes(ids);
-	u64 got = 0;
+	u64 behind = 0;
 	int n;
 
 	for (n = 0; n < DRBD_NODES; n++) {
@@ -270,18 +271,18 @@ u64 drbd_uuid_save_in_slots(struct drbd_uuids *ids,
 			if (!uuid_peer_left_behind(peer, slot,
 						   weak & drbd_node_mask(n)))
 				continue;
-			got |= drbd_node_mask(n);
+			behind |= drbd_node_mask(n);
 		} else {
 			int index = slot->bitmap_index;
 
 			if (index < 0)
 				index = take_free_bitmap_index(&used);
 			if (index < ids->max_peers)
-				got |= drbd_node_mask(n);
+				behind |= drbd_node_mask(n);
 		}
 		drbd_uuid_set_slot(ids, n, prev, dagtag);
 	}
-	return got;
+	return behind;
 }
 
 /*
@@ -474,7 +475,7 @@ void drbd_uuid_start_target(struct drbd_uuids *ids,
 	u64 exposed = ids->exposed;
 	int n;
 
-	/* A source in its own initial resync has made that UUID up. */
+	/* If the source is in its own initial resync, @mine is only random. */
 	if (drbd_uuid_unset(ids->current_uuid) && drbd_uuid_is_valid(mine) &&
 	    env->peer[source].disk != DRBD_D_INCONSISTENT) {
 		drbd_uuid_set_current(ids, mine, env->role);
@@ -571,20 +572,24 @@ void drbd_uuid_forget_peer(struct drbd_uuids *ids, int node, u32 keep)
  * is therefore unconfirmed until its data is known to be on all relevant peers.
  * If I/O is suspended on quorum loss, its writes are not completed until then,
  * so that they can be resent to a peer that only has a predecessor. Only a
- * barrier ack confirms it; a UUID packet may precede the data.
+ * barrier ack confirms it; a UUID packet may precede the data. Below, @io_error
+ * is true if I/O fails on quorum loss instead (on-no-quorum io-error).
  *
  * No barrier ack confirms a generation without writes. If a peer with that UUID
  * is lost, the next write still needs a rotation, or the peer could not tell
  * that it missed the write.
  */
 
-/* Do the UUIDs of peer @p say that some absent node has the same data? */
+/*
+ * Do the UUIDs of peer @p say that some absent node has the same data? @absent
+ * is the mask of nodes that are known to have been left behind already.
+ */
 static bool peer_sees_absent_in_sync(const struct drbd_uuids *ids,
 				     const struct drbd_uuid_env *env, int p,
 				     bool intentional, u64 absent)
 {
 	const u64 *bitmap = env->peer[p].uuids->bitmap;
-	bool all_with = true;
+	bool none_behind = true;
 	int n;
 
 	for (n = 0; n < DRBD_NODES; n++) {
@@ -594,7 +599,7 @@ static bool peer_sees_absent_in_sync(const struct drbd_uuids *ids,
 			continue;
 		if (n != ids->self && peer->configured &&
 		    drbd_uuid_is_valid(bitmap[n]))
-			all_with = false;
+			none_behind = false;
 		if (bitmap[n] || (n == ids->self && intentional) ||
 		    (peer->configured && peer->no_bitmap) ||
 		    (absent && drbd_uuid_connected(peer) &&
@@ -602,7 +607,7 @@ static bool peer_sees_absent_in_sync(const struct drbd_uuids *ids,
 			continue;
 		return true;
 	}
-	return intentional && all_with && !absent;
+	return intentional && none_behind && !absent;
 }
 
 /*
@@ -630,14 +635,16 @@ static bool absent_disk_may_have_uuid(const struct drbd_uuid_peer *peer,
 /*
  * Must a diskless Primary perform a pending UUID rotation? Peers that stay away
  * need only one. The current UUID in @ids is that of its detached disk, if any.
+ * @intentional: this node is configured to have no disk.
  */
 bool drbd_diskless_must_rotate(const struct drbd_uuids *ids,
 			       const struct drbd_uuid_env *env,
 			       const struct drbd_exposed_uuid *exposed,
-			       const struct drbd_diskless_opts *opts)
+			       bool intentional)
 {
 	bool newest = drbd_uuid_equal(exposed->newest, ids->exposed);
 	u64 absent = newest ? exposed->absent : 0;
+	/* Our own detached disk has the exposed data. */
 	bool own = env->disk < DRBD_D_NEGOTIATING &&
 		   drbd_uuid_equal(ids->current_uuid, ids->exposed);
 	int n;
@@ -652,7 +659,7 @@ bool drbd_diskless_must_rotate(const struct drbd_uuids *ids,
 		if (drbd_uuid_connected(peer) && peer->proto >= 110 &&
 		    peer->uuids && peer->disk == DRBD_D_UP_TO_DATE &&
 		    (own ||
-		     peer_sees_absent_in_sync(ids, env, n, opts->intentional,
+		     peer_sees_absent_in_sync(ids, env, n, intentional,
 					      absent)))
 			return true;
 	}
@@ -791,9 +798,9 @@ bool drbd_diskless_release_held(struct drbd_exposed_uuid *exposed, bool durable,
  * for the completion.
  */
 bool drbd_diskless_must_hold(const struct drbd_exposed_uuid *exposed,
-			     const struct drbd_diskless_opts *opts, u32 epoch)
+			     bool io_error, u32 epoch)
 {
-	return exposed->unconfirmed && !opts->io_error &&
+	return exposed->unconfirmed && !io_error &&
 	       (s32)(epoch - exposed->held) >= 0;
 }
 
@@ -891,6 +898,28 @@ bool drbd_diskless_may_revert(const struct drbd_uuids *ids,
 }
 
 /*
+ * Go back to @uuid. If that is an unused generation too, the disk that has it
+ * may give it up as well, so it must remain possible to go back further.
+ */
+void drbd_diskless_revert(struct drbd_uuids *ids,
+			  struct drbd_exposed_uuid *exposed, u64 uuid,
+			  enum drbd_node_role role)
+{
+	bool unused = drbd_uuid_equal(exposed->unused, ids->exposed);
+	int i;
+
+	drbd_uuid_set_exposed(ids, uuid, role);
+	exposed->unconfirmed = false;
+	for (i = 0; unused && i < DRBD_MAX_PREDECESSORS; i++) {
+		if (drbd_uuid_equal(exposed->predecessors[i],
+				    exposed->last_used))
+			break;
+		if (drbd_uuid_equal(exposed->predecessors[i], uuid))
+			exposed->unused = ids->exposed;
+	}
+}
+
+/*
  * Does the handshake need drbd_diskless_compare()? A Primary also reads from
  * its peers while its own disk is attaching or detaching.
  */
@@ -912,26 +941,27 @@ enum drbd_exposed_result
 drbd_diskless_compare(const struct drbd_uuids *ids,
 		      const struct drbd_uuid_env *env, int peer,
 		      const struct drbd_exposed_uuid *exposed,
-		      const struct drbd_diskless_opts *opts, bool can_replay)
+		      bool io_error, bool can_replay)
 {
 	const struct drbd_peer_uuids *view = env->peer[peer].uuids;
+	/* A Primary must not change its data under the application. */
+	enum drbd_exposed_result newer = env->role == DRBD_ROLE_PRIMARY ?
+		DRBD_EXPOSED_RETRY : DRBD_EXPOSED_ADOPT;
 
 	if (!ids->exposed)
 		return DRBD_EXPOSED_ADOPT;
 	if (drbd_uuid_equal(view->current_uuid, ids->exposed))
 		return DRBD_EXPOSED_SAME;
 	if (drbd_peer_has_uuid(view, ids->exposed))
-		return env->role == DRBD_ROLE_PRIMARY ? DRBD_EXPOSED_RETRY :
-							DRBD_EXPOSED_ADOPT;
+		return newer;
 	if (drbd_diskless_newer_peers(ids, env, peer))
 		return DRBD_EXPOSED_OUTDATED;
 	if (unused_uuid_superseded(ids, env, view, exposed))
-		return env->role == DRBD_ROLE_PRIMARY ? DRBD_EXPOSED_RETRY :
-							DRBD_EXPOSED_ADOPT;
+		return newer;
 	if (exposed->unconfirmed && can_replay &&
 	    exposed_is_predecessor(exposed, view->current_uuid))
 		return DRBD_EXPOSED_RELABEL;
-	if (exposed->unconfirmed && !opts->io_error)
+	if (exposed->unconfirmed && !io_error)
 		return DRBD_EXPOSED_OUTDATED;
 	return DRBD_EXPOSED_DISCONNECT;
 }
@@ -1182,10 +1212,10 @@ u64 drbd_uuid_slot_as_sent(const struct drbd_uuids *ids,
 		return uuid;
 	if (peer->repl != DRBD_R_SYNC_TARGET &&
 	    peer->repl != DRBD_R_PAUSED_SYNC_T)
-		return uuid;
+		return 0;
 	if (!peer->uuids->current_uuid ||
 	    drbd_uuid_equal(peer->uuids->current_uuid, ids->current_uuid))
-		return uuid;
+		return 0;
 	return DRBD_UUID_UNKNOWN;
 }
 
@@ -1351,7 +1381,7 @@ void drbd_uuid_build_packet(const struct drbd_uuids *ids,
 			 FIELD_PREP(DRBD_UUID_UNALLOC_NODE, (u64)unalloc);
 	out->flags = flags;
 	memcpy(out->history, ids->history, sizeof(out->history));
-	/* A client that got a reverted UUID would accept no other data. */
+	/* A diskless peer with the abandoned UUID would reject other data. */
 	if (env->peer[to].no_bitmap && ids->abandoned)
 		uuid_history_prepend(out->history,
 				     ids->abandoned & ~DRBD_UUID_PRIMARY);

@@ -11,8 +11,6 @@
 #include "../state/cluster_types.h"
 #include "../state/meta_types.h"
 
-/* Current UUID of freshly created metadata */
-#define DRBD_UUID_JUST_CREATED	4ULL
 /* In a peer's UUIDs: it does not track that node, or cannot tell. */
 #define DRBD_UUID_UNKNOWN	(~0ULL)
 /* Added to a bitmap UUID to form the sync UUID for an 8.4 peer */
@@ -130,12 +128,6 @@ void drbd_uuid_got_sync_uuid(struct drbd_uuids *ids,
 			     u64 uuid);
 void drbd_uuid_forget_peer(struct drbd_uuids *ids, int node, u32 keep);
 
-struct drbd_diskless_opts {
-	bool intentional;	/* it is intentionally diskless */
-	/* without quorum, I/O fails rather than being suspended */
-	bool io_error;
-};
-
 /* How an UpToDate peer relates to the exposed data */
 enum drbd_exposed_result {
 	DRBD_EXPOSED_SAME,	/* it has the exposed generation */
@@ -169,7 +161,7 @@ static inline void drbd_exposed_mark_shared(struct drbd_exposed_uuid *exposed)
 bool drbd_diskless_must_rotate(const struct drbd_uuids *ids,
 			       const struct drbd_uuid_env *env,
 			       const struct drbd_exposed_uuid *exposed,
-			       const struct drbd_diskless_opts *opts);
+			       bool intentional);
 u64 drbd_diskless_rotate_uuid(struct drbd_uuids *ids, struct drbd_uuid_env *env,
 			      struct drbd_exposed_uuid *exposed, u64 uuid,
 			      u32 epoch);
@@ -181,7 +173,7 @@ bool drbd_diskless_confirm(struct drbd_exposed_uuid *exposed,
 bool drbd_diskless_release_held(struct drbd_exposed_uuid *exposed, bool durable,
 				bool real_quorum);
 bool drbd_diskless_must_hold(const struct drbd_exposed_uuid *exposed,
-			     const struct drbd_diskless_opts *opts, u32 epoch);
+			     bool io_error, u32 epoch);
 u64 drbd_diskless_newer_peers(const struct drbd_uuids *ids,
 			      const struct drbd_uuid_env *env, int peer);
 bool drbd_diskless_may_revert(const struct drbd_uuids *ids,
@@ -189,13 +181,16 @@ bool drbd_diskless_may_revert(const struct drbd_uuids *ids,
 			      const struct drbd_uuid_slot *slot,
 			      const struct drbd_exposed_uuid *exposed,
 			      enum drbd_node_role role);
+void drbd_diskless_revert(struct drbd_uuids *ids,
+			  struct drbd_exposed_uuid *exposed, u64 uuid,
+			  enum drbd_node_role role);
 bool drbd_diskless_must_compare(enum drbd_node_role role, enum drbd_disk disk,
 				enum drbd_disk peer_disk);
 enum drbd_exposed_result
 drbd_diskless_compare(const struct drbd_uuids *ids,
 		      const struct drbd_uuid_env *env, int peer,
 		      const struct drbd_exposed_uuid *exposed,
-		      const struct drbd_diskless_opts *opts, bool can_replay);
+		      bool io_error, bool can_replay);
 u64 drbd_diskless_uuid_to_send(const struct drbd_uuids *ids,
 			       const struct drbd_uuid_env *env,
 			       const struct drbd_exposed_uuid *exposed,
@@ -286,6 +281,7 @@ struct drbd_bitmap_moves {
 	u64 obsolete;	/* nodes to clear once both disks are UpToDate */
 	int nr_copies;
 	struct drbd_uuid_copy copies[2 * DRBD_NODES];	/* in this order */
+	bool notify_peers;	/* send them the UUIDs */
 };
 
 void drbd_bitmap_op_recheck(struct drbd_bitmap_todo *todo,

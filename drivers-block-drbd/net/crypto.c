@@ -92,7 +92,7 @@ static int drbd_auth_exchange(struct drbd_connection *conn,
 					 response);
 	if (err || !crypto_memneq(p.tail, response, size))
 		return err;
-	drbd_err(conn, "authentication failed\n");
+	drbd_err(conn, "Authentication of peer failed\n");
 	return -EPROTO;
 }
 
@@ -166,15 +166,6 @@ void drbd_integrity_end(struct drbd_connection *conn)
 	conn->out.integrity = NULL;
 }
 
-static int drbd_digest_update_bvec(struct shash_desc *desc, struct bio_vec *bv)
-{
-	void *data = bvec_kmap_local(bv);
-	int err = crypto_shash_update(desc, data, bv->bv_len);
-
-	kunmap_local(data);
-	return err;
-}
-
 /* @tfm must be unkeyed, and the iterator of @bio not yet advanced. */
 static int drbd_digest_bio(struct crypto_shash *tfm, struct bio *bio,
 			   u8 *digest)
@@ -186,8 +177,12 @@ static int drbd_digest_bio(struct crypto_shash *tfm, struct bio *bio,
 
 	desc->tfm = tfm;
 	err = crypto_shash_init(desc);
-	bio_for_each_segment(bv, bio, iter)
-		err = err ?: drbd_digest_update_bvec(desc, &bv);
+	bio_for_each_segment(bv, bio, iter) {
+		void *data = bvec_kmap_local(&bv);
+
+		err = err ?: crypto_shash_update(desc, data, bv.bv_len);
+		kunmap_local(data);
+	}
 	err = err ?: crypto_shash_final(desc, digest);
 	shash_desc_zero(desc);
 	return err;
@@ -418,14 +413,11 @@ static int drbd_alg_digest_bio(struct drbd_connection *conn,
 			       struct crypto_shash **at, struct bio *bio,
 			       u8 *digest)
 {
-	int rv = -ENOENT;
-
-	down_read(&conn->algs.lock);
-	if (*at)
-		rv = drbd_digest_bio(*at, bio, digest) ?:
-			     (int)crypto_shash_digestsize(*at);
-	up_read(&conn->algs.lock);
-	return rv;
+	guard(rwsem_read)(&conn->algs.lock);
+	if (!*at)
+		return -ENOENT;
+	return drbd_digest_bio(*at, bio, digest) ?:
+	       (int)crypto_shash_digestsize(*at);
 }
 
 /* Like drbd_csums_digest(), with verify-alg. */

@@ -7,7 +7,6 @@
 
 #include <crypto/hash.h>
 #include <linux/bio.h>
-#include <linux/rwsem.h>
 
 #include "../meta/meta.h"
 #include "../proto/header.h"
@@ -18,11 +17,7 @@
 #include "../state/vector_rules.h"
 #include "../transport/transport.h"
 
-struct bio;
 struct drbd_cmd;
-struct drbd_connection;
-struct drbd_device;
-struct drbd_packet;
 
 int drbd_encode_packet(struct drbd_connection *conn,
 		       const struct drbd_wire_link *link, u32 number,

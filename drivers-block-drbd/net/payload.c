@@ -11,14 +11,11 @@
 #include <linux/refcount.h>
 
 #include "../meta/meta.h"
-#include "../proto/packet_table.h"
-#include "../state/connection.h"
-#include "../state/device.h"
 #include "net.h"
 
 /*
- * A user of one reserve may wait for users of those that follow, here or on the
- * peer, so they cannot share one.
+ * Each use has its own mempools. I/O of one kind may wait for I/O of a kind
+ * further down, here or on the peer, so a shared reserve could deadlock.
  */
 enum drbd_payload_use {
 	DRBD_PAYLOAD_READ,	/* read from the disk, or a retried write */

@@ -17,7 +17,7 @@
 const struct drbd_net_ops *drbd_net_ops __ro_after_init;
 
 /*
- * With fencing or quorum, a Primary takes its peer for Outdated after a
+ * With fencing or quorum, a Primary assumes that its peer is Outdated after a
  * graceful disconnect, even if the connection fails before the COMMIT arrives.
  * But there will be no COMMIT if this node is still collecting the votes.
  */
@@ -69,6 +69,16 @@ static const u8 *drbd_read_ahead_take(struct drbd_read_ahead *ra, size_t *len)
 	return ra->buf + ra->pos - *len;
 }
 
+/* Log why the data stream has ended, and turn its EOF into an error. */
+static int drbd_recv_error(struct drbd_connection *conn, int rv)
+{
+	if ((!rv || rv == -ECONNRESET) &&
+	    !test_bit(DRBD_CONN_PEER_LEAVING, &conn->flags))
+		drbd_info(conn, "sock was %s by peer\n",
+			  rv ? "reset" : "shut down");
+	return rv ?: -ECONNRESET;
+}
+
 /*
  * Receive @len bytes from the data stream. Returns -ECONNRESET if the peer has
  * closed it.
@@ -99,7 +109,7 @@ int drbd_recv_all(struct drbd_connection *conn, void *buf, size_t len)
 			drbd_net_ops->idle(conn);
 		rv = drbd_transport_recv(conn->transport, &to, !ra->more);
 		if (rv <= 0 && (rv != -EAGAIN || !ra->more))
-			return rv ?: -ECONNRESET;
+			return drbd_recv_error(conn, rv);
 		ra->more = !iov_iter_count(&to);
 	} while (iov_iter_count(&to) > sizeof(ra->buf));
 	ra->pos = 0;
@@ -119,7 +129,7 @@ int drbd_recv_iter(struct drbd_connection *conn, struct iov_iter *to)
 	while (iov_iter_count(to)) {
 		rv = drbd_transport_recv(conn->transport, to, true);
 		if (rv <= 0)
-			return rv ?: -ECONNRESET;
+			return drbd_recv_error(conn, rv);
 	}
 	return 0;
 }
@@ -157,16 +167,30 @@ void drbd_set_recv_timeout(struct drbd_connection *conn, unsigned int factor)
 
 /*
  * A peer may be idle between packets, except during the handshake. That may
- * have completed by the time its timeout expires.
+ * have completed by the time its timeout expires. And once the peer's states
+ * are in, twopc-timeout applies: its vote may wait for a helper or a disk.
  */
 static int drbd_recv_magic(struct drbd_connection *conn, void *buf)
 {
 	int rv;
 
-	while ((rv = drbd_recv_all(conn, buf, 1)) == -EAGAIN &&
-	       drbd_conn_cstate(conn) == DRBD_C_CONNECTED)
-		drbd_set_recv_timeout(conn, 0);
+	while ((rv = drbd_recv_all(conn, buf, 1)) == -EAGAIN) {
+		if (drbd_conn_cstate(conn) == DRBD_C_CONNECTED)
+			drbd_set_recv_timeout(conn, 0);
+		else if (!READ_ONCE(conn->hs.complete))
+			break;
+	}
 	return rv ?: drbd_recv_all(conn, buf + 1, DRBD_WIRE_MAGIC_SIZE - 1);
+}
+
+/* Give the peer ping-timeout from now on. Returns that, in jiffies. */
+static unsigned long drbd_ping_set_deadline(struct drbd_connection *conn)
+{
+	unsigned long ticks =
+		msecs_to_jiffies(100 * READ_ONCE(conn->conf.ping_timeo));
+
+	WRITE_ONCE(conn->ping_until, jiffies + ticks);
+	return ticks;
 }
 
 static int drbd_recv_header(struct drbd_connection *conn,
@@ -181,7 +205,7 @@ static int drbd_recv_header(struct drbd_connection *conn,
 		return rv;
 	size = drbd_wire_header_size(buf);
 	if (size < 0) {
-		drbd_err(conn, "wrong magic value 0x%08x\n",
+		drbd_err(conn, "Wrong magic value 0x%08x\n",
 			 get_unaligned_be32(buf));
 		return -EPROTO;
 	}
@@ -192,6 +216,9 @@ static int drbd_recv_header(struct drbd_connection *conn,
 	if (drbd_wire_header_decode(buf, size, conn->link.version,
 				    DRBD_WIRE_DATA, head, &err) < 0)
 		return drbd_bad_packet(conn, &err);
+	/* With 8.4, data is a sign of life: P_PING_ACK may queue behind it. */
+	if (drbd_conn_is_84(conn))
+		drbd_ping_set_deadline(conn);
 	return 0;
 }
 
@@ -216,7 +243,7 @@ int drbd_receive_packet(struct drbd_connection *conn, struct drbd_packet *p)
 		drbd_wire_fail(&err, p->kind->name, "length", p->head.len);
 		return drbd_bad_packet(conn, &err);
 	}
-	rv = len ? drbd_recv_all(conn, conn->buffer, len) : 0;
+	rv = drbd_recv_all(conn, conn->buffer, len);
 	if (rv)
 		return rv;
 	p->tail = conn->buffer + fixed;
@@ -245,13 +272,13 @@ static bool drbd_has_other_connections(struct drbd_connection *conn)
 {
 	struct drbd_connection *other;
 	unsigned long i;
-	bool others = false;
 
-	rcu_read_lock();
-	xa_for_each(&conn->res->connections, i, other)
-		others |= other != conn;
-	rcu_read_unlock();
-	return others;
+	guard(rcu)();
+	xa_for_each(&conn->res->connections, i, other) {
+		if (other != conn)
+			return true;
+	}
+	return false;
 }
 
 static const char *const refusal_texts[] = {
@@ -293,7 +320,7 @@ module_param_cb(protocol_version_max, &version_ops, &protocol_version_max,
 		0644);
 MODULE_PARM_DESC(protocol_version_max, "Do not offer newer versions to peers");
 
-/* Offer no more than the releases that had protocol_version_max did. */
+/* Offer only the features that releases with protocol_version_max had. */
 static void drbd_limit_offer(struct drbd_wire_offer *offer)
 {
 	const u32 v84 = DRBD_FF_TRIM | DRBD_FF_THIN_RESYNC | DRBD_FF_WSAME |
@@ -367,17 +394,15 @@ static int drbd_unauthenticated_error(struct drbd_connection *conn, int err)
 
 static void drbd_conn_publish_features(struct drbd_connection *conn)
 {
-	struct drbd_state_conn *sc;
+	struct drbd_states *st = &conn->res->st;
 	int c;
 
-	spin_lock_irq(&conn->res->st.lock);
-	c = drbd_states_conn(&conn->res->st, conn->node_id);
-	if (c >= 0) {
-		sc = &conn->res->st.s.conn[c];
-		sc->protocol = conn->link.version;
-		sc->features = conn->link.features;
-	}
-	spin_unlock_irq(&conn->res->st.lock);
+	guard(spinlock_irq)(&st->lock);
+	c = drbd_states_conn(st, conn->node_id);
+	if (c < 0)
+		return;
+	st->s.conn[c].protocol = conn->link.version;
+	st->s.conn[c].features = conn->link.features;
 }
 
 /* Negotiate and authenticate on a freshly connected transport. */
@@ -446,7 +471,7 @@ static void drbd_got_ping_ack(struct drbd_connection *conn)
 	wake_up_all(&conn->wait);
 }
 
-/* Have a P_PING sent from now on. Returns the number of this request. */
+/* Ask for a new P_PING. Returns a ticket for drbd_wait_ping_ack(). */
 static unsigned int drbd_request_ping(struct drbd_connection *conn)
 {
 	unsigned int request = atomic_inc_return(&conn->pings_wanted);
@@ -519,6 +544,7 @@ static int drbd_control_decode(struct drbd_connection *conn,
 			     head->len, &body, err) < 0)
 		return -EPROTO;
 	conn->control_len = 0;
+	/* The packet is well-formed, so @err must not be logged. */
 	err->packet = NULL;
 	return drbd_dispatch_control_packet(conn, kind, head->vnr, &body);
 }
@@ -531,25 +557,21 @@ static void drbd_recv_control_data(struct drbd_transport *transport,
 	struct drbd_wire_error err = {};
 	int need, take, rv = 0;
 
-	for (;;) {
+	while (!rv) {
 		need = drbd_control_bytes_needed(conn, &head, &err);
 		if (need < 0) {
 			rv = need;
-			break;
-		}
-		if (need > conn->control_len) {
-			if (!len)
-				break;
+		} else if (need <= conn->control_len) {
+			rv = drbd_control_decode(conn, &head, &err);
+		} else if (len) {
 			take = min_t(size_t, need - conn->control_len, len);
 			memcpy(conn->control + conn->control_len, data, take);
 			conn->control_len += take;
 			data += take;
 			len -= take;
-			continue;
-		}
-		rv = drbd_control_decode(conn, &head, &err);
-		if (rv)
+		} else {
 			break;
+		}
 	}
 	drbd_net_ops->control_end(conn);
 	if (!rv)
@@ -567,10 +589,12 @@ static void drbd_recv_control_event(struct drbd_transport *transport,
 	if (drbd_conn_cstate(conn) < DRBD_C_CONNECTING)
 		return;
 	if (event == DRBD_CONTROL_CLOSED) {
-		/* Before Connected, the data stream may still tell why. */
+		/* In the handshake, let the receiver find out the reason. */
 		if (drbd_conn_cstate(conn) == DRBD_C_CONNECTED &&
-		    !test_bit(DRBD_CONN_PEER_LEAVING, &conn->flags))
+		    !test_bit(DRBD_CONN_PEER_LEAVING, &conn->flags)) {
+			drbd_warn(conn, "meta connection shut down by peer.\n");
 			drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+		}
 		return;
 	}
 	/*
@@ -602,10 +626,17 @@ static bool drbd_send_timed_out(struct drbd_transport *transport,
 		ko_count = 0;
 	spin_unlock_irq(&conn->res->st.lock);
 	if (drbd_conn_cstate(conn) < DRBD_C_CONNECTING ||
-	    stream == DRBD_CONTROL_STREAM || (ko_count && times >= ko_count))
+	    stream == DRBD_CONTROL_STREAM)
 		return true;
-	drbd_info(conn, "send stalled for %u x %u.%u s\n", times,
-		  conn->conf.timeout / 10, conn->conf.timeout % 10);
+	if (ko_count && times >= ko_count) {
+		drbd_warn(conn, "failed to accept data within %u.%u s x %u (timeout x ko-count)\n",
+			  conn->conf.timeout / 10, conn->conf.timeout % 10,
+			  times);
+		return true;
+	}
+	drbd_info_ratelimited(conn, "sending time expired, %u x %u.%u s\n",
+			      times, conn->conf.timeout / 10,
+			      conn->conf.timeout % 10);
 	drbd_request_ping(conn);
 	return false;
 }
@@ -632,19 +663,18 @@ void drbd_ping_work(struct work_struct *work)
 {
 	struct drbd_connection *conn =
 		container_of(work, struct drbd_connection, ping_work);
-	unsigned long ticks =
-		msecs_to_jiffies(100 * READ_ONCE(conn->conf.ping_timeo));
 
 	if (drbd_conn_cstate(conn) < DRBD_C_CONNECTING ||
 	    test_bit_acquire(DRBD_CONN_PING_SENT, &conn->flags))
 		return;
 	conn->pings_sent = atomic_read(&conn->pings_wanted);
-	WRITE_ONCE(conn->ping_until, jiffies + ticks);
 	drbd_transport_set_rcvtimeo(conn->transport, DRBD_CONTROL_STREAM,
-				    ticks);
+				    drbd_ping_set_deadline(conn));
 	/* Pairs with test_bit_acquire() on the control stream. */
 	smp_mb__before_atomic();
 	set_bit(DRBD_CONN_PING_SENT, &conn->flags);
+	/* If the timer has expired before the bit was set, nobody rearms it. */
+	drbd_transport_timer_rearm(conn->transport);
 	drbd_send_packet(conn, DRBD_P_PING, DRBD_NO_VOLUME, NULL, NULL, 0);
 }
 

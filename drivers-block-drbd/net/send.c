@@ -7,10 +7,7 @@
  */
 
 #include "../meta/meta.h"
-#include "../meta/uuid_rules.h"
-#include "../proto/packet_table.h"
 #include "../state/log.h"
-#include "../state/vector_rules.h"
 #include "net.h"
 
 /*
@@ -247,7 +244,7 @@ void drbd_twopc_from_wire(u32 number, int volume, bool resize,
 	msg->primary_nodes = req->primary_nodes;
 	if (resize)
 		msg->size = req->verdict;
-	else if (req->flags & DRBD_WIRE_HAS_REACHABLE)
+	else if (req->flags & DRBD_TWOPC_HAS_REACHABLE)
 		msg->reachable_nodes = req->verdict;
 }
 
@@ -347,8 +344,8 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 	bool outdated = attach && sd->old.disk == DRBD_D_NEGOTIATING &&
 			!(sd->md_flags & DRBD_MDF_WAS_UP_TO_DATE);
 	/*
-	 * Except to get a resync that undoes a failed write: an UpToDate peer
-	 * overrides our claim by its disk state, and becomes the source.
+	 * It may send them to get a resync that undoes a failed write: an
+	 * UpToDate peer wins by its disk state, and becomes the source.
 	 */
 	bool may_claim = !outdated ||
 			 (dev->write_failed & peer &&
@@ -358,8 +355,9 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 		       (connecting && dev->crash_owed & peer &&
 			drbd_oos_from_writes(dev, node));
 	/*
-	 * With protocols A and B, a crashed Primary is the source whatever the
-	 * disk states. A stale disk only makes a claim that these override.
+	 * With protocols A and B, CRASHED_PRIMARY makes us the source whatever
+	 * the disk states are. So a disk that was not UpToDate sends
+	 * PRIMARY_LOST_QUORUM instead, which a better disk state overrides.
 	 */
 	bool yields = crashed && (connecting || attach) &&
 		      !(sd->md_flags & DRBD_MDF_WAS_UP_TO_DATE) &&
@@ -373,7 +371,7 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 		.crashed = crashed && !yields,
 		.lost_quorum = sd->old.primary_lost_quorum,
 		.primary = st->s.old.role == DRBD_ROLE_PRIMARY,
-		.unstable = !drbd_device_is_stable(dev),
+		.unstable = !drbd_device_is_stable(dev) && !pd->no_claim,
 		.was_connected = !outdated &&
 				 test_bit(DRBD_CONN_RECONNECT, &conn->flags),
 		.missing = (connecting || attach) && may_claim &&
@@ -382,7 +380,7 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 		.attach = attach,
 		.orphaned = (dev->orphaned | dev->left_out) & peer &&
 			    !pd->lost.sent,
-		.synced = dev->synced & peer,
+		.synced = dev->synced & peer && !pd->no_claim,
 		.settled = dev->settled & peer || yields,
 	};
 	u64 flags = drbd_uuid_own_flags(&own);

@@ -17,12 +17,13 @@
 #include <linux/list.h>
 #include <linux/socket.h>
 
+#include "../proto/names.h"
 #include "../state/admin.h"
 #include "../state/meta_types.h"
 #include "../state/observer.h"
 #include "../state/option_rules.h"
 
-/* attach calls this through &drbd_cmd.run, after it has opened its devices. */
+/* drbd_attach() calls this as &drbd_cmd.run once it has opened its devices. */
 int drbd_cmd_run(struct drbd_cmd *cmd,
 		 int (*fn)(struct drbd_cmd *cmd, void *arg), void *arg);
 
@@ -67,7 +68,7 @@ struct drbd_device_state {
 	u32 upper_pending;
 	u32 lower_pending;
 	bool upper_blocked;
-	bool lower_blocked;
+	bool lower_blocked;	/* always false; the ABI has it */
 	bool al_suspended;
 	u64 exposed_data_uuid;	/* of the data that applications have seen */
 	u64 current_uuid;	/* 0 if diskless */
@@ -237,6 +238,12 @@ struct drbd_commands {
 };
 
 const struct drbd_commands *drbd_nl_commands(void);
+
+/* Is @rv DRBD_NO_ERROR, or one of the successes in enum drbd_rv? */
+static inline bool drbd_cmd_succeeded(int rv)
+{
+	return rv >= DRBD_SS_SUCCESS && rv <= DRBD_NO_ERROR;
+}
 
 enum drbd_event_object {
 	DRBD_EVENT_RESOURCE,

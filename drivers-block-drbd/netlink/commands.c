@@ -24,7 +24,50 @@
 #include "commands.h"
 
 static bool strict_names = true;
-module_param(strict_names, bool, 0644);
+
+static bool drbd_name_is_strict(const char *name)
+{
+	const char *text;
+
+	return drbd_name_check(name, true, &text) == DRBD_NO_ERROR;
+}
+
+/* Existing objects keep their names, so tell which ones break the rule. */
+static int drbd_set_strict_names(const char *val, const struct kernel_param *kp)
+{
+	char name[DRBD_NAME_SIZE] = "";
+	struct drbd_connection *conn;
+	struct drbd_resource *res;
+	unsigned int count = 0;
+	int err = param_set_bool(val, kp);
+
+	if (err || !strict_names)
+		return err;
+	while ((res = drbd_resource_next(name))) {
+		strscpy(name, res->name);
+		if (!drbd_name_is_strict(name)) {
+			drbd_info(res, "non-strict name still in use\n");
+			count++;
+		}
+		drbd_for_each_connection(res, conn) {
+			if (drbd_name_is_strict(conn->conf.name))
+				continue;
+			drbd_info(conn, "non-strict name still in use\n");
+			count++;
+		}
+		drbd_resource_put(res);
+	}
+	if (count)
+		pr_info("drbd: %u non-strict names still in use\n", count);
+	return 0;
+}
+
+static const struct kernel_param_ops strict_names_ops = {
+	.flags = KERNEL_PARAM_OPS_FL_NOARG,
+	.set = drbd_set_strict_names, .get = param_get_bool,
+};
+
+module_param_cb(strict_names, &strict_names_ops, &strict_names, 0644);
 MODULE_PARM_DESC(strict_names, "Names have only letters, digits, and + . _ -");
 
 static int drbd_adm_check_name(struct drbd_cmd *cmd, const char *name,
@@ -39,11 +82,14 @@ static int drbd_adm_check_name(struct drbd_cmd *cmd, const char *name,
 	return rv;
 }
 
-static void drbd_cmd_add_reason(struct drbd_cmd *cmd,
-				const struct drbd_state_reason *why)
+/* drbd_change_end(), with the reason for a refusal added to the reply */
+static int drbd_cmd_change_end(struct drbd_cmd *cmd, struct drbd_change *chg)
 {
-	if (why->text[0])
-		drbd_cmd_text(cmd, "%s", why->text);
+	enum drbd_rv rv = drbd_change_end(chg);
+
+	if (chg->why.text[0])
+		drbd_cmd_text(cmd, "%s", chg->why.text);
+	return rv;
 }
 
 static bool drbd_cmd_device_deleted(const struct drbd_cmd *cmd)
@@ -112,6 +158,15 @@ static int drbd_adm_check_res_opts(struct drbd_cmd *cmd,
 	return DRBD_NO_ERROR;
 }
 
+static bool drbd_resource_exists(const char *name)
+{
+	struct drbd_resource *res = drbd_resource_find(name);
+
+	if (res)
+		drbd_resource_put(res);
+	return res;
+}
+
 static int drbd_adm_new_resource(struct drbd_cmd *cmd,
 				 const struct drbd_res_opts *opts)
 {
@@ -119,11 +174,8 @@ static int drbd_adm_new_resource(struct drbd_cmd *cmd,
 	struct drbd_resource *res;
 	int rv;
 
-	res = drbd_resource_find(name);
-	if (res) {
-		drbd_resource_put(res);
+	if (drbd_resource_exists(name))
 		return DRBD_NO_ERROR;
-	}
 	rv = drbd_adm_check_name(cmd, name, opts->drbd8_compat_mode);
 	if (rv != DRBD_NO_ERROR)
 		return rv;
@@ -135,22 +187,19 @@ static int drbd_adm_new_resource(struct drbd_cmd *cmd,
 		return DRBD_ERR_INVALID_REQUEST;
 	}
 	guard(mutex)(&drbd_resources_mutex);
-	res = drbd_resource_find(name);
-	if (res) {
-		drbd_resource_put(res);
+	if (drbd_resource_exists(name))
 		return DRBD_NO_ERROR;
-	}
 	res = drbd_resource_create(name, opts);
-	if (!IS_ERR(res)) {
-		mutex_lock(&res->conf);
-		drbd_cpus_changed(res);
-		mutex_unlock(&res->conf);
-		drbd_notify_object(res, NULL, NULL, DRBD_EVENT_CREATE);
-	}
-	if (!IS_ERR(res))
-		return DRBD_NO_ERROR;
-	return PTR_ERR(res) == -ENOMEM ? DRBD_ERR_NOMEM :
-					 DRBD_ERR_INVALID_REQUEST;
+	if (IS_ERR(res))
+		return PTR_ERR(res) == -ENOMEM ? DRBD_ERR_NOMEM :
+						 DRBD_ERR_INVALID_REQUEST;
+	/* Other commands find it at once, but must not add objects yet. */
+	mutex_lock(&res->conf);
+	drbd_cpus_changed(res);
+	drbd_resource_list_add(res);
+	drbd_notify_object(res, NULL, NULL, DRBD_EVENT_CREATE);
+	mutex_unlock(&res->conf);
+	return DRBD_NO_ERROR;
 }
 
 static int unlink_resource(struct drbd_resource *res)
@@ -218,7 +267,6 @@ static int drbd_adm_rename(struct drbd_cmd *cmd, const char *new_name)
 {
 	struct drbd_resource *res = cmd->resource;
 	struct drbd_resource_state state = {};
-	struct drbd_resource *other;
 	const struct drbd_event event = {
 		.object = DRBD_EVENT_RESOURCE, .action = DRBD_EVENT_RENAME,
 		.resource = &state, .new_name = new_name,
@@ -233,9 +281,7 @@ static int drbd_adm_rename(struct drbd_cmd *cmd, const char *new_name)
 	if (rv != DRBD_NO_ERROR)
 		return rv;
 	guard(mutex)(&drbd_resources_mutex);
-	other = drbd_resource_find(new_name);
-	if (other) {
-		drbd_resource_put(other);
+	if (drbd_resource_exists(new_name)) {
 		drbd_cmd_text(cmd, "Cannot rename to %s: a resource with that name already exists",
 			      new_name);
 		return DRBD_ERR_ALREADY_EXISTS;
@@ -243,9 +289,11 @@ static int drbd_adm_rename(struct drbd_cmd *cmd, const char *new_name)
 	drbd_info(res, "Renaming to %s\n", new_name);
 	strscpy(state.name, res->name);
 	state.write_ordering = res->write_order;
-	drbd_nl_notify(&event, 1);
 	mutex_lock(&res->conf);
+	mutex_lock(&res->notify);
+	drbd_nl_notify(&event, 1);
 	drbd_resource_rename(res, new_name);
+	mutex_unlock(&res->notify);
 	drbd_debugfs_call(rename_resource(res));
 	mutex_unlock(&res->conf);
 	drbd_for_each_device(res, dev)
@@ -342,8 +390,7 @@ static int do_suspend_io(struct drbd_cmd *cmd, struct drbd_resource *res,
 	drbd_change_begin(&chg, &res->st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "suspend-io";
 	res->st.s.new.susp_user = true;
-	rv = drbd_change_end(&chg);
-	drbd_cmd_add_reason(cmd, &chg.why);
+	rv = drbd_cmd_change_end(cmd, &chg);
 	if (rv < DRBD_SS_SUCCESS)
 		thaw_devices(res);
 	return rv;
@@ -374,7 +421,7 @@ static int drbd_adm_suspend_io(struct drbd_cmd *cmd, bool freeze,
 	int rv = do_suspend_io(cmd, res, freeze);
 
 	/* Wait without res->admin, so that resume-io can end the wait. */
-	if (rv >= DRBD_SS_SUCCESS && rv <= DRBD_NO_ERROR &&
+	if (drbd_cmd_succeeded(rv) &&
 	    wait_event_interruptible(res->st.wait,
 				     drbd_app_io_drained(res, flush_to_peers)))
 		return DRBD_ERR_INTR;
@@ -385,7 +432,6 @@ static int do_resume_io(struct drbd_cmd *cmd, struct drbd_resource *res)
 {
 	struct drbd_change chg;
 	unsigned int c;
-	enum drbd_rv rv;
 
 	CLASS(drbd_admin, admin)(cmd, res);
 	if (admin.err)
@@ -397,9 +443,7 @@ static int do_resume_io(struct drbd_cmd *cmd, struct drbd_resource *res)
 	res->st.s.new.susp_quorum = false;
 	for (c = 0; c < res->st.s.nconn; c++)
 		res->st.s.conn[c].new.susp_fen = false;
-	rv = drbd_change_end(&chg);
-	drbd_cmd_add_reason(cmd, &chg.why);
-	return rv;
+	return drbd_cmd_change_end(cmd, &chg);
 }
 
 static int drbd_adm_resume_io(struct drbd_cmd *cmd)
@@ -408,7 +452,7 @@ static int drbd_adm_resume_io(struct drbd_cmd *cmd)
 	int rv = do_resume_io(cmd, res);
 
 	/* Not under res->admin: thawing writes, which may still block. */
-	if (rv >= DRBD_SS_SUCCESS && rv <= DRBD_NO_ERROR)
+	if (drbd_cmd_succeeded(rv))
 		thaw_devices(res);
 	return rv;
 }
@@ -451,9 +495,10 @@ static int drbd_adm_new_device(struct drbd_cmd *cmd,
 		return DRBD_NO_ERROR;
 	mutex_lock(&res->conf);
 	dev = drbd_device_create(res, cmd->minor, cmd->volume, conf);
+	if (!IS_ERR(dev))
+		drbd_notify_object(res, dev, NULL, DRBD_EVENT_CREATE);
 	mutex_unlock(&res->conf);
 	if (!IS_ERR(dev)) {
-		drbd_notify_object(res, dev, NULL, DRBD_EVENT_CREATE);
 		drbd_announce_new_volume(dev);
 		return DRBD_NO_ERROR;
 	}
@@ -485,6 +530,13 @@ static bool drbd_requests_settled(struct drbd_device *dev)
 	return !dev->requests || drbd_requests_frozen(dev);
 }
 
+/* The backing device is released only after the disk has become Diskless. */
+static bool drbd_disk_is_releasing(struct drbd_device *dev)
+{
+	guard(spinlock_irq)(&dev->res->st.lock);
+	return drbd_req_disk(dev) == DRBD_D_DISKLESS && dev->backing;
+}
+
 /*
  * Mark a diskless device as unregistered, once its requests have ended. That
  * cannot be undone, so refuse if requests are suspended: waiting for them would
@@ -496,10 +548,14 @@ static int drbd_begin_delete_device(struct drbd_cmd *cmd,
 	struct drbd_resource *res = dev->res;
 	int rv = DRBD_NO_ERROR;
 
+	if (wait_event_interruptible(res->st.wait,
+				     !drbd_disk_is_releasing(dev)))
+		return DRBD_ERR_INTR;
 	scoped_guard(spinlock_irq, &res->st.lock) {
 		if (drbd_req_disk(dev) != DRBD_D_DISKLESS || dev->backing)
 			return DRBD_ERR_MINOR_CONFIGURED;
 		drbd_device_suspend(dev);
+		drbd_peer_writes_forget(dev);
 	}
 	if (wait_event_interruptible(res->st.wait, drbd_requests_settled(dev)))
 		rv = DRBD_ERR_INTR;
@@ -536,6 +592,8 @@ static int delete_device(struct drbd_cmd *cmd, struct drbd_device *dev)
 	drbd_change_cluster(res, &own);
 	up(&res->change);
 	drbd_states_flush(&res->st);
+	drbd_device_stop(dev);
+	guard(mutex)(&res->conf);
 	drbd_notify_object(res, dev, NULL, DRBD_EVENT_DESTROY);
 	drbd_device_unregister(dev);
 	return DRBD_NO_ERROR;
@@ -567,18 +625,18 @@ static int drbd_adm_detach(struct drbd_cmd *cmd,
 {
 	struct drbd_device *dev = cmd->device;
 	struct drbd_resource *res = dev->res;
-	bool at_once;
+	bool skip_lock;
 	int rv;
 
 	/* The holder of res->admin may wait for this very backing device. */
 	spin_lock_irq(&res->st.lock);
 	if (parms->force && dev->attaching)
 		drbd_backing_abort(dev->attaching);
-	at_once = parms->force && drbd_req_disk(dev) > DRBD_D_ATTACHING;
-	if (at_once)
-		dev->requests++;	/* delays drbd_device_unregister() */
+	skip_lock = parms->force && drbd_req_disk(dev) > DRBD_D_ATTACHING;
+	if (skip_lock)
+		dev->requests++;	/* delays drbd_device_stop() */
 	spin_unlock_irq(&res->st.lock);
-	if (!at_once)
+	if (!skip_lock)
 		return do_detach(cmd, res, parms);
 	rv = drbd_detach(dev, parms, cmd);
 	spin_lock_irq(&res->st.lock);
@@ -694,6 +752,7 @@ static int drbd_adm_disk_opts(struct drbd_cmd *cmd,
 	if (rv != DRBD_NO_ERROR)
 		return rv;
 	drbd_update_limits(dev);
+	/* resync-after may have changed: first pause, then resume resyncs. */
 	drbd_resync_after_update(true);
 	drbd_resync_after_update(false);
 	return rv;
@@ -706,7 +765,7 @@ static int drbd_outdate_change(struct drbd_cmd *cmd)
 	struct drbd_change chg;
 	enum drbd_rv rv;
 	unsigned int c;
-	bool before;
+	bool was_outdated;
 	int d;
 
 	CLASS(drbd_admin, admin)(cmd, res);
@@ -724,11 +783,12 @@ static int drbd_outdate_change(struct drbd_cmd *cmd)
 	/* A peer that has just become stable must not undo this. */
 	for (c = 0; c < res->st.s.nconn; c++)
 		drbd_state_pd(&res->st.s, d, c)->old.got_stable = false;
-	before = dev->outdated;
+	was_outdated = dev->outdated;
 	dev->outdated = true;
-	rv = drbd_change_end(&chg);
-	drbd_cmd_add_reason(cmd, &chg.why);
-	if (rv < DRBD_SS_SUCCESS && !before)
+	rv = drbd_cmd_change_end(cmd, &chg);
+	/* An Inconsistent disk counts as fenced, also after its resync. */
+	if (rv < DRBD_SS_SUCCESS && rv != DRBD_SS_LOWER_THAN_OUTDATED &&
+	    !was_outdated)
 		WRITE_ONCE(dev->outdated, false);
 	return rv;
 }
@@ -843,13 +903,13 @@ static int drbd_adm_new_connection(struct drbd_cmd *cmd,
 		return rv;
 	mutex_lock(&res->conf);
 	conn = drbd_connection_create(res, cmd->peer_node_id, conf);
-	if (!IS_ERR(conn))
-		drbd_cpus_apply(res, conn->out.sender->task);
-	mutex_unlock(&res->conf);
 	if (!IS_ERR(conn)) {
+		drbd_cpus_apply(res, conn->out.sender->task);
 		drbd_notify_object(res, NULL, conn, DRBD_EVENT_CREATE);
-		return DRBD_NO_ERROR;
 	}
+	mutex_unlock(&res->conf);
+	if (!IS_ERR(conn))
+		return DRBD_NO_ERROR;
 	if (PTR_ERR(conn) == -ENOMEM)
 		return DRBD_ERR_NOMEM;
 	drbd_cmd_text(cmd, "transport \"%s\": %pe",
@@ -896,12 +956,14 @@ static int delete_connection(struct drbd_connection *conn, bool force,
 	drbd_req_release_peer(conn);
 	drbd_reconcile_peer_deleted(conn);
 	drbd_states_flush(&res->st);
+	mutex_lock(&res->conf);
 	list_for_each_entry(path, &conn->transport->paths, list)
 		drbd_notify_path_action(conn, path, DRBD_EVENT_DESTROY);
 	drbd_notify_object(res, NULL, conn, DRBD_EVENT_DESTROY);
-	mutex_lock(&res->conf);
 	drbd_connection_unregister(conn);
 	mutex_unlock(&res->conf);
+	/* Other resyncs may have waited for its pause-sync to end. */
+	drbd_resync_after_update(false);
 	return DRBD_NO_ERROR;
 }
 
@@ -920,7 +982,6 @@ static int drbd_adm_connect_peer(struct drbd_cmd *cmd,
 	struct drbd_connection *conn = cmd->connection;
 	struct drbd_peer_device *pd;
 	struct drbd_change chg;
-	enum drbd_rv rv;
 	int c;
 
 	CLASS(drbd_admin, admin)(cmd, res);
@@ -956,9 +1017,7 @@ static int drbd_adm_connect_peer(struct drbd_cmd *cmd,
 	c = drbd_states_conn(&res->st, conn->node_id);
 	if (c >= 0)
 		drbd_state_set_cstate(&res->st.s, c, DRBD_C_UNCONNECTED);
-	rv = drbd_change_end(&chg);
-	drbd_cmd_add_reason(cmd, &chg.why);
-	return rv;
+	return drbd_cmd_change_end(cmd, &chg);
 }
 
 static int drbd_adm_net_options(struct drbd_cmd *cmd,
@@ -1212,7 +1271,7 @@ static int drbd_resource_down(struct drbd_cmd *cmd, struct drbd_resource *res)
 	}
 	drbd_for_each_device(res, dev) {
 		rv = drbd_detach(dev, &parms, cmd);
-		if (rv < DRBD_SS_SUCCESS || rv > DRBD_NO_ERROR) {
+		if (!drbd_cmd_succeeded(rv)) {
 			drbd_cmd_text(cmd, "failed to detach");
 			drbd_device_put(dev);
 			return rv;

@@ -19,7 +19,6 @@
 #include "../proto/names.h"
 #include "drbd2.h"
 #include "family.h"
-#include "message.h"
 
 struct command {
 	enum drbd_nl_op op;
@@ -158,7 +157,10 @@ static int drbd2_to_errno(struct drbd_nl_request *req, struct genl_info *info,
 	return result < 0 ? result : -EINVAL;
 }
 
-/* The uapi has no negative values: refusals are negated, successes follow. */
+/*
+ * enum drbd2_state_result has no negative values. It has the refusals of enum
+ * drbd_rv with their sign removed, and after them the successes.
+ */
 static u32 drbd2_state_result(int result)
 {
 	if (result == DRBD_NO_ERROR)
@@ -270,7 +272,7 @@ static int drbd2_send_reply(struct drbd_nl_request *req, struct genl_info *info,
 	return genlmsg_reply(skb, info);
 }
 
-/* Returns NULL, or what the address lacks. */
+/* Returns NULL, or the name of the missing part for the error message. */
 static const char *drbd2_get_address(struct nlattr *nest,
 				     struct drbd_address *address,
 				     struct netlink_ext_ack *extack)
@@ -348,9 +350,7 @@ static int drbd2_get_parms(struct drbd_nl_request *req, struct genl_info *info,
 {
 	const struct drbd_nl_nest *nest = command->nest;
 	struct nlattr *tb[DRBD_NL_ATTR_MAX + 1], *attr;
-	const struct nlattr *bad;
-	u16 missing;
-	int result;
+	bool defaults;
 
 	if (req->op == DRBD_NL_NEW_PATH || req->op == DRBD_NL_DEL_PATH)
 		return drbd2_get_path(req, info);
@@ -364,16 +364,8 @@ static int drbd2_get_parms(struct drbd_nl_request *req, struct genl_info *info,
 	if (attr && nla_parse_nested(tb, nest->max, attr, command->policy,
 				     info->extack))
 		return DRBD_ERR_MANDATORY_TAG;
-	result = drbd_nl_read_parms(req, nest, attr ? tb : NULL,
-				    nla_get_flag(info->attrs[DRBD2_A_SET_DEFAULTS]),
-				    &bad, &missing);
-	if (bad)
-		NL_SET_BAD_ATTR(info->extack, bad);
-	if (missing)
-		NL_SET_ERR_ATTR_MISS(info->extack, attr, missing);
-	else if (result == DRBD_ERR_MANDATORY_TAG && !attr)
-		NL_SET_ERR_ATTR_MISS(info->extack, NULL, nest->attr);
-	return result;
+	defaults = nla_get_flag(info->attrs[DRBD2_A_SET_DEFAULTS]);
+	return drbd_nl_read_parms(req, nest, attr, tb, defaults, info->extack);
 }
 
 static int drbd2_doit(struct sk_buff *skb, struct genl_info *info)
@@ -525,7 +517,7 @@ static int drbd2_put_context(struct sk_buff *skb, int attr,
 	return 0;
 }
 
-/* Put a structure in the nest @attr, rather than in @nest->attr. */
+/* Takes @attr because options have other numbers in dumps than in requests. */
 static int put_nest(struct sk_buff *skb, int attr,
 		    const struct drbd_nl_nest *nest, const void *from)
 {
@@ -778,9 +770,7 @@ static int drbd2_put_event(struct sk_buff *skb, const struct drbd_event *event,
 		return -EMSGSIZE;
 	err = helper ? drbd2_put_helper(skb, event->helper, event->action) :
 		drbd2_put_state_change(skb, event, more);
-	if (!err)
-		genlmsg_end(skb, header);
-	return err;
+	return drbd_nl_end_msg(skb, header, err);
 }
 
 struct drbd_nl_dialect drbd_nl_drbd2 = {
@@ -788,23 +778,14 @@ struct drbd_nl_dialect drbd_nl_drbd2 = {
 	.put_event = drbd2_put_event,
 };
 
-static enum drbd_nl_dump_kind drbd2_dump_kind(u8 cmd)
-{
-	switch (cmd) {
-	case DRBD2_CMD_RESOURCE_GET:
-		return DRBD_NL_DUMP_RESOURCES;
-	case DRBD2_CMD_DEVICE_GET:
-		return DRBD_NL_DUMP_DEVICES;
-	case DRBD2_CMD_CONNECTION_GET:
-		return DRBD_NL_DUMP_CONNECTIONS;
-	case DRBD2_CMD_PEER_DEVICE_GET:
-		return DRBD_NL_DUMP_PEER_DEVICES;
-	case DRBD2_CMD_PATH_GET:
-		return DRBD_NL_DUMP_PATHS;
-	default:
-		return DRBD_NL_DUMP_STATE;
-	}
-}
+static const enum drbd_nl_dump_kind dump_kinds[] = {
+	[DRBD2_CMD_RESOURCE_GET] = DRBD_NL_DUMP_RESOURCES,
+	[DRBD2_CMD_DEVICE_GET] = DRBD_NL_DUMP_DEVICES,
+	[DRBD2_CMD_CONNECTION_GET] = DRBD_NL_DUMP_CONNECTIONS,
+	[DRBD2_CMD_PEER_DEVICE_GET] = DRBD_NL_DUMP_PEER_DEVICES,
+	[DRBD2_CMD_PATH_GET] = DRBD_NL_DUMP_PATHS,
+	[DRBD2_CMD_STATE_GET] = DRBD_NL_DUMP_STATE,
+};
 
 static int drbd2_dump_filter(struct drbd_nl_dump *dump,
 			     const struct genl_info *info,
@@ -829,7 +810,7 @@ int drbd2_nl_dump_start(struct netlink_callback *cb)
 {
 	const struct genl_info *info = genl_info_dump(cb);
 	struct drbd_nl_dump *dump =
-		drbd_nl_dump_new(drbd2_dump_kind(info->genlhdr->cmd));
+		drbd_nl_dump_new(dump_kinds[info->genlhdr->cmd]);
 	int err = 0;
 
 	if (!dump)
@@ -858,8 +839,8 @@ static int drbd2_put_dump_object(struct sk_buff *skb,
 	switch (dump->kind) {
 	case DRBD_NL_DUMP_RESOURCES:
 		return drbd2_put_resource(skb, DRBD2_A_RESOURCE,
-					  &dump->parent.state, true, NULL,
-					  &dump->parent.opts);
+					  &dump->res.state, true, NULL,
+					  &dump->res.opts);
 	case DRBD_NL_DUMP_DEVICES:
 		return put_device_nest(skb, DRBD2_A_DEVICE, &dump->device.state,
 				       true, &dump->device);
@@ -891,11 +872,7 @@ static int drbd2_put_dump_msg(struct sk_buff *skb, struct netlink_callback *cb,
 				   NLM_F_MULTI, genl_info_dump(cb)->genlhdr->cmd);
 	int err = header ? drbd2_put_dump_object(skb, cb, dump) : -EMSGSIZE;
 
-	if (err)
-		genlmsg_cancel(skb, header);
-	else
-		genlmsg_end(skb, header);
-	return err;
+	return drbd_nl_end_msg(skb, header, err);
 }
 
 static int drbd2_dumpit(struct sk_buff *skb, struct netlink_callback *cb)

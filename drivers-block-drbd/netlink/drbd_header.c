@@ -41,9 +41,9 @@ struct drbd_genlmsghdr *drbd_genl_put_dump(struct sk_buff *skb,
 }
 
 /*
- * Start a reply that echoes @context, unless that is NULL. Its size is up to
- * user space, so it gets extra room: the result of a command that has run must
- * always fit.
+ * Start a reply that echoes @context, unless that is NULL. User space chooses
+ * the size of @context, so the skb is enlarged by that much: the result of a
+ * command that has run must always fit.
  */
 struct sk_buff *drbd_genl_reply_new(struct genl_info *info,
 				    const struct nlattr *context)

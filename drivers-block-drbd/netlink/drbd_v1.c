@@ -4,6 +4,7 @@
  */
 
 #include <linux/capability.h>
+#include <net/net_namespace.h>
 
 #include "../meta/uuid_rules.h"
 #include "../state/resource.h"
@@ -52,7 +53,7 @@ static const struct {
 	COMMAND(CHG_NET_OPTS, CONNECTION, NET_OPTIONS),
 };
 
-/* The results that 8.4 does not have, as the nearest ones that it has */
+/* Map the results that the 8.4 tools do not know to the closest 8.4 ones. */
 static int drbd_v1_ret_code(int rv)
 {
 	switch (rv) {
@@ -144,7 +145,8 @@ int drbd_pre_doit(const struct genl_split_ops *ops, struct sk_buff *skb,
 	if (header->flags & DRBD_GENL_F_SET_DEFAULTS)
 		v1->change = DRBD_V1_RESET;
 	v1->exclusive = info->nlhdr->nlmsg_flags & NLM_F_EXCL;
-	v1->req = drbd_nl_request_new(DRBD_NL_NONE, genl_info_net(info));
+	/* As in 8.4, the caller's network namespace does not matter. */
+	v1->req = drbd_nl_request_new(DRBD_NL_NONE, &init_net);
 	if (v1->req) {
 		v1->req->cmd.minor = header->minor;
 		err = drbd_v1_read_context(v1, info);
@@ -187,42 +189,47 @@ static int drbd_v1_doit(struct sk_buff *skb, struct genl_info *info)
 	return drbd_genl_reply(reply, info, v1->req, drbd_v1_ret_code(rv));
 }
 
-/* Add what the dump lists of the current volume, which may be nothing. */
+/*
+ * All these dumps iterate over volumes. Those of resources and connections send
+ * a message only for the first volume of each resource.
+ */
 static int drbd_v1_dump_volume(struct sk_buff *skb, struct netlink_callback *cb,
-			       struct drbd_nl_dump *list)
+			       struct drbd_nl_dump *dump)
 {
 	u8 cmd = genl_info_dump(cb)->genlhdr->cmd;
-	bool once = cmd == DRBD_ADM_GET_RESOURCES ||
-		    cmd == DRBD_ADM_GET_CONNECTIONS;
+	bool per_resource = cmd == DRBD_ADM_GET_RESOURCES ||
+			    cmd == DRBD_ADM_GET_CONNECTIONS;
 	bool peer = cmd == DRBD_ADM_GET_CONNECTIONS ||
 		    cmd == DRBD_ADM_GET_PEER_DEVICES;
-	struct drbd_dump_84 *dump = &list->volume_84;
+	struct drbd_dump_84 *volume = &dump->volume_84;
 	struct drbd_genlmsghdr *header;
 	struct drbd_v1_view view;
 	int err;
 
-	drbd_v1_view_dump(dump, &view);
-	if (once ? !list->first : !view.device && cmd != DRBD_ADM_GET_STATUS)
+	drbd_v1_view_dump(volume, &view);
+	if (per_resource && !dump->first)
+		return 0;
+	if (!per_resource && !view.device && cmd != DRBD_ADM_GET_STATUS)
 		return 0;
 	if (peer && !view.ends)
 		return 0;
-	header = drbd_genl_put_dump(skb, cb, view.device && !once ?
+	header = drbd_genl_put_dump(skb, cb, view.device && !per_resource ?
 				    view.device->minor : DRBD_UNSET);
 	if (!header)
 		return -EMSGSIZE;
 	switch (cmd) {
 	case DRBD_ADM_GET_RESOURCES:
 		err = drbd_v1_put_object(skb, &view, DRBD_EVENT_RESOURCE, true) ?:
-		      drbd_v1_put_res_opts(skb, &dump->resource.opts);
+		      drbd_v1_put_res_opts(skb, &volume->resource.opts);
 		break;
 	case DRBD_ADM_GET_DEVICES:
 		err = drbd_v1_put_object(skb, &view, DRBD_EVENT_DEVICE, true);
-		if (!err && dump->device.has_disk)
-			err = drbd_v1_put_disk_conf(skb, dump);
+		if (!err && volume->device.has_disk)
+			err = drbd_v1_put_disk_conf(skb, volume);
 		break;
 	case DRBD_ADM_GET_CONNECTIONS:
 		err = drbd_v1_put_object(skb, &view, DRBD_EVENT_CONNECTION, true) ?:
-		      drbd_v1_put_net_conf(skb, dump,
+		      drbd_v1_put_net_conf(skb, volume,
 					   drbd_nl_may_dump_secrets(cb));
 		break;
 	case DRBD_ADM_GET_PEER_DEVICES:
@@ -230,26 +237,22 @@ static int drbd_v1_dump_volume(struct sk_buff *skb, struct netlink_callback *cb,
 					 true);
 		break;
 	default:
-		err = drbd_v1_put_status(skb, dump,
+		err = drbd_v1_put_status(skb, volume,
 					 drbd_nl_may_dump_secrets(cb));
 	}
-	if (err)
-		genlmsg_cancel(skb, header);
-	else
-		genlmsg_end(skb, header);
-	return err;
+	return drbd_nl_end_msg(skb, header, err);
 }
 
 /* Add the current object of the initial state, which looks like an event. */
 static int drbd_v1_dump_initial_state(struct sk_buff *skb,
 				      struct netlink_callback *cb,
-				      struct drbd_nl_dump *list)
+				      struct drbd_nl_dump *dump)
 {
 	const struct drbd_snapshot *snapshot =
-		list_first_entry(&list->snapshots, struct drbd_snapshot, list);
-	const struct drbd_event *event = &list->event;
+		list_first_entry(&dump->snapshots, struct drbd_snapshot, list);
+	const struct drbd_event *event = &dump->event;
 	struct drbd_v1_view view;
-	bool more = list->more;
+	bool more = dump->more;
 	unsigned int d = 0;
 
 	if (!snapshot->resource.is_84 || event->object == DRBD_EVENT_PATH)
@@ -265,45 +268,38 @@ static int drbd_v1_dump_initial_state(struct sk_buff *skb,
 					NOTIFY_EXISTS | (more ? NOTIFY_CONTINUES : 0));
 }
 
-/* The state of a dump, in &netlink_callback.ctx */
-struct dump_ctx {
-	struct drbd_nl_dump *list;
-	bool trailer_due;
-};
-
 /* The end of the initial state, or the answer to an unknown resource name */
 static int drbd_v1_dump_trailer(struct sk_buff *skb,
 				struct netlink_callback *cb, bool state)
 {
 	struct drbd_notification_header nh = { .nh_type = NOTIFY_EXISTS };
 	struct drbd_genlmsghdr *header;
+	int err = 0;
 
 	header = !state ? drbd_genl_put_dump(skb, cb, DRBD_UNSET) :
 		 drbd_genl_put(skb, &drbd_v1_family, cb->nlh->nlmsg_seq,
 			       DRBD_ADM_INITIAL_STATE_DONE, DRBD_UNSET);
-	if (!header || (state && drbd_notification_header_to_skb(skb, &nh))) {
-		genlmsg_cancel(skb, header);
+	if (!header)
 		return -EMSGSIZE;
-	}
-	if (!state)
+	if (state)
+		err = drbd_notification_header_to_skb(skb, &nh);
+	else
 		header->ret_code = ERR_RES_NOT_KNOWN;
-	genlmsg_end(skb, header);
-	return 0;
+	return drbd_nl_end_msg(skb, header, err);
 }
 
 static int drbd_v1_dumpit(struct sk_buff *skb, struct netlink_callback *cb)
 {
-	struct dump_ctx *ctx = (void *)cb->ctx;
-	struct drbd_nl_dump *list = ctx->list;
-	bool state = list->kind == DRBD_NL_DUMP_STATE;
+	struct drbd_nl_dump *dump = (struct drbd_nl_dump *)cb->args[0];
+	bool state = dump->kind == DRBD_NL_DUMP_STATE;
 	int err;
 
-	err = drbd_nl_dump_advance(skb, cb, list,
+	err = drbd_nl_dump_advance(skb, cb, dump,
 				   state ? drbd_v1_dump_initial_state :
 					   drbd_v1_dump_volume);
-	if (!err && ctx->trailer_due) {
+	if (!err && dump->trailer_due) {
 		err = drbd_v1_dump_trailer(skb, cb, state);
-		ctx->trailer_due = err;
+		dump->trailer_due = err;
 	}
 	return skb->len ?: err;
 }
@@ -312,33 +308,30 @@ static int drbd_v1_dump_start(struct netlink_callback *cb)
 {
 	const struct genl_info *info = genl_info_dump(cb);
 	const struct nlattr *attr = info->attrs[DRBD_NLA_CFG_CONTEXT];
-	struct dump_ctx *ctx = (void *)cb->ctx;
 	u8 cmd = info->genlhdr->cmd;
 	bool state = cmd == DRBD_ADM_GET_INITIAL_STATE;
+	struct drbd_nl_dump *dump;
 
-	NL_ASSERT_CTX_FITS(struct dump_ctx);
-	ctx->list =
-		drbd_nl_dump_new(state ? DRBD_NL_DUMP_STATE : DRBD_NL_DUMP_84);
-	if (!ctx->list)
+	dump = drbd_nl_dump_new(state ? DRBD_NL_DUMP_STATE : DRBD_NL_DUMP_84);
+	if (!dump)
 		return -ENOMEM;
-	ctx->trailer_due = state;
+	cb->args[0] = (long)dump;
+	dump->trailer_due = state;
 	if (!attr || state || cmd == DRBD_ADM_GET_RESOURCES)
 		return 0;
 	attr = nla_find_nested(attr, DRBD_A_DRBD_CFG_CONTEXT_CTX_RESOURCE_NAME);
-	if (!attr || drbd_nl_dump_filter(ctx->list, nla_data(attr)))
+	if (!attr || drbd_nl_dump_filter(dump, nla_data(attr)))
 		return 0;
-	ctx->trailer_due = true;
+	dump->trailer_due = true;
 	if (cmd != DRBD_ADM_GET_STATUS)
 		return 0;
-	drbd_nl_dump_free(ctx->list);
+	drbd_nl_dump_free(dump);
 	return -ENODEV;
 }
 
 static int drbd_v1_dump_done(struct netlink_callback *cb)
 {
-	struct dump_ctx *ctx = (void *)cb->ctx;
-
-	drbd_nl_dump_free(ctx->list);
+	drbd_nl_dump_free((struct drbd_nl_dump *)cb->args[0]);
 	return 0;
 }
 
@@ -391,7 +384,7 @@ DONE(peer_devices);
 
 static struct genl_split_ops v1_ops[ARRAY_SIZE(drbd_nl_ops)];
 
-/* Here every dump has state, which the generated operations do not expect. */
+/* Every dump needs our ->start() and ->done(); drbd_nl_ops[] has too few. */
 static void drbd_v1_init(void)
 {
 	unsigned int i;
@@ -451,11 +444,6 @@ static int drbd_v1_run_op(struct drbd_v1_request *v1, enum drbd_nl_op op)
 	return drbd_nl_run(v1->req);
 }
 
-static bool drbd_v1_succeeded(int rv)
-{
-	return rv >= DRBD_SS_SUCCESS && rv <= DRBD_NO_ERROR;
-}
-
 static int drbd_v1_read_nest(struct drbd_v1_request *v1,
 			     const struct drbd_nl_nest *nest,
 			     enum drbd_v1_read how)
@@ -480,7 +468,7 @@ static bool same_address(const struct drbd_address *a,
 	return a->len == b->len && !memcmp(&a->sa, &b->sa, a->len);
 }
 
-/* The addresses that v1->dump has, or NULL if it is StandAlone */
+/* The configured addresses, or NULL if the connection is StandAlone */
 static const struct drbd_path_addrs *drbd_v1_current_addresses(struct drbd_v1_request *v1)
 {
 	return drbd_v1_addresses(&v1->dump.connection.state);
@@ -513,7 +501,7 @@ static int find_by_addresses(struct drbd_v1_request *v1)
 	return drbd_cmd_invalid(cmd, "unknown connection");
 }
 
-/* Complete the objects of the request, and describe them in v1->dump. */
+/* Look up the objects that the request only implies, and refresh v1->dump. */
 static int drbd_v1_find_objects(struct drbd_v1_request *v1)
 {
 	const struct drbd_commands *commands = v1->req->commands;
@@ -623,7 +611,7 @@ static int drbd_v1_del_resource(struct drbd_v1_request *v1)
 		return DRBD_ERR_RES_IN_USE;
 	if (cmd->connection) {
 		rv = drbd_v1_run_op(v1, DRBD_NL_DEL_PEER);
-		if (!drbd_v1_succeeded(rv))
+		if (!drbd_cmd_succeeded(rv))
 			return rv;
 		/* The next command would fail on the deleted connection. */
 		v1->req->commands->connection_put(cmd->connection);
@@ -698,8 +686,11 @@ static int drbd_v1_configure_disk(struct drbd_v1_request *v1)
 	if (rv == DRBD_NO_ERROR && attach)
 		rv = drbd_v1_read_and_run(v1, DRBD_NL_ATTACH,
 					  &drbd_v1_disk_conf, how);
-	/* Undo it, unless an interrupted or concurrent attach may need it. */
-	if (!drbd_v1_succeeded(rv) && rv != DRBD_ERR_INTR &&
+	/*
+	 * Restore the fencing policy, unless an interrupted or concurrent
+	 * attach may need the new one.
+	 */
+	if (!drbd_cmd_succeeded(rv) && rv != DRBD_ERR_INTR &&
 	    rv != DRBD_ERR_DISK_CONFIGURED)
 		drbd_v1_set_fencing(v1, old);
 	return rv;
@@ -756,12 +747,12 @@ static int drbd_v1_connect(struct drbd_v1_request *v1)
 		rv = drbd_v1_net_options(v1, DRBD_V1_RESET);
 	if (rv == DRBD_NO_ERROR)
 		rv = drbd_v1_run_op(v1, DRBD_NL_CONNECT);
-	if (!drbd_v1_succeeded(rv))
+	if (!drbd_cmd_succeeded(rv))
 		drbd_v1_del_path(v1);
 	return rv;
 }
 
-/* Run a @sequence of commands on the peer, without another one in between. */
+/* Run a @sequence of admin commands under &drbd_resource.v1. */
 static int drbd_v1_serialized(struct drbd_v1_request *v1,
 			      int (*sequence)(struct drbd_v1_request *v1))
 {
@@ -790,7 +781,7 @@ static int drbd_v1_disconnect(struct drbd_v1_request *v1)
 {
 	int rv = drbd_v1_run_op(v1, DRBD_NL_DISCONNECT);
 
-	if (drbd_v1_succeeded(rv))
+	if (drbd_cmd_succeeded(rv))
 		drbd_v1_serialized(v1, drbd_v1_reset_net);
 	return rv;
 }
@@ -829,6 +820,25 @@ static int drbd_v1_promote(struct drbd_v1_request *v1)
 	return drbd_v1_run_op(v1, DRBD_NL_NEW_CURRENT_UUID);
 }
 
+/* Without a peer, 8.4 only creates a UUID if it is StandAlone. */
+static int drbd_v1_new_uuid(struct drbd_v1_request *v1)
+{
+	const struct drbd_dump_84 *dump = &v1->dump;
+
+	if (dump->device.has_disk && drbd_v1_current_addresses(v1) &&
+	    dump->peer_device.state.repl == DRBD_R_OFF)
+		return DRBD_ERR_CONNECTED;
+	return drbd_v1_run_op(v1, DRBD_NL_NEW_CURRENT_UUID);
+}
+
+/* Fencing handlers accept a peer without a disk only by this result. */
+static int drbd_v1_outdate(struct drbd_v1_request *v1)
+{
+	int rv = drbd_v1_run_op(v1, DRBD_NL_OUTDATE);
+
+	return rv == DRBD_SS_IS_DISKLESS ? DRBD_SS_LOWER_THAN_OUTDATED : rv;
+}
+
 /* Run a resolved request. Returns an enum drbd_ret or drbd_rv, or an errno. */
 int drbd_v1_run(struct drbd_v1_request *v1, enum drbd_nl_op op)
 {
@@ -863,6 +873,10 @@ int drbd_v1_run(struct drbd_v1_request *v1, enum drbd_nl_op op)
 		return drbd_v1_disconnect(v1);
 	case DRBD_NL_PRIMARY:
 		return drbd_v1_promote(v1);
+	case DRBD_NL_NEW_CURRENT_UUID:
+		return drbd_v1_new_uuid(v1);
+	case DRBD_NL_OUTDATE:
+		return drbd_v1_outdate(v1);
 	case DRBD_NL_INVALIDATE:
 		return drbd_v1_invalidate(v1, op, DRBD_ROLE_SECONDARY);
 	case DRBD_NL_INVALIDATE_PEER:
@@ -1029,17 +1043,16 @@ static int drbd_v1_read_fields(struct drbd_nl_request *req,
 			       const struct drbd_nl_nest *nest,
 			       struct nlattr **tb, void *to)
 {
-	const struct nlattr *bad;
-	const char *name;
+	const struct drbd_nl_field *bad;
 
 	memset(tb, 0, (DRBD_NL_ATTR_MAX + 1) * sizeof(*tb));
-	if (!attrs || !attrs[nest->attr])
+	if (!attrs[nest->attr])
 		return DRBD_NO_ERROR;
 	if (nla_parse_nested_deprecated(tb, DRBD_NL_ATTR_MAX, attrs[nest->attr],
 					NULL, NULL))
 		return drbd_nl_invalid_attr(req, "nest");
-	name = drbd_nl_get_fields(tb, nest, to, &bad);
-	return name ? drbd_nl_invalid_attr(req, name) : DRBD_NO_ERROR;
+	bad = drbd_nl_get_fields(tb, nest, to);
+	return bad ? drbd_nl_invalid_attr(req, bad->name) : DRBD_NO_ERROR;
 }
 
 /* Read the parameters that are not options into @req->parms. */

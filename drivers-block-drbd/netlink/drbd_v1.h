@@ -40,12 +40,12 @@ int drbd_v1_put_net_conf(struct sk_buff *skb, struct drbd_dump_84 *dump,
 
 /**
  * struct drbd_v1_request - a request of version 1
- * @req: what the admin commands get, one after the other
+ * @req: the common request, reused for each admin command of a sequence
  * @attrs: the nests of the message
  * @ends: the addresses in its context; of length 0 if not given
  * @change: DRBD_V1_RESET with DRBD_GENL_F_SET_DEFAULTS, else DRBD_V1_CHANGE
  * @exclusive: NLM_F_EXCL
- * @dump: the objects when they were last looked up
+ * @dump: state and options as of the last drbd_v1_find_objects()
  */
 struct drbd_v1_request {
 	struct drbd_nl_request *req;
@@ -71,7 +71,10 @@ drbd_v1_addresses(const struct drbd_connection_state *conn)
 	return &conn->paths[0].ends;
 }
 
-/* What a message is about; @device and @peer_device may both be NULL. */
+/*
+ * The objects that a message describes. Without a volume, @device and
+ * @peer_device are NULL. @ends is the result of drbd_v1_addresses().
+ */
 struct drbd_v1_view {
 	const struct drbd_resource_state *resource;
 	const struct drbd_connection_state *connection;
@@ -80,11 +83,11 @@ struct drbd_v1_view {
 	const struct drbd_path_addrs *ends;
 };
 
-/* Why DRBD_NLA_STATE_INFO is sent: a SIB_*, and what goes with it */
+/* Why DRBD_NLA_STATE_INFO is sent */
 struct drbd_v1_reason {
-	u32 sib;
-	union drbd_state prev;
-	const struct drbd_helper_event *helper;
+	u32 sib;	/* enum drbd_state_info_bcast_reason */
+	union drbd_state prev;	/* for SIB_STATE_CHANGE */
+	const struct drbd_helper_event *helper;	/* for SIB_HELPER_* */
 };
 
 extern struct genl_family drbd_v1_family;
@@ -93,11 +96,6 @@ void drbd_v1_view_dump(const struct drbd_dump_84 *dump,
 		       struct drbd_v1_view *view);
 void drbd_v1_view_snapshot(const struct drbd_snapshot *snapshot, unsigned int d,
 			   struct drbd_v1_view *view);
-union drbd_state drbd_v1_state(const struct drbd_v1_view *view);
-int drbd_v1_put_context(struct sk_buff *skb, const struct drbd_v1_view *view,
-			bool volume, bool addresses);
-int drbd_v1_put_state_info(struct sk_buff *skb, const struct drbd_v1_view *view,
-			   const struct drbd_v1_reason *reason);
 int drbd_v1_put_status(struct sk_buff *skb, struct drbd_dump_84 *dump,
 		       bool admin);
 int drbd_v1_put_object(struct sk_buff *skb, const struct drbd_v1_view *view,

@@ -26,7 +26,7 @@ void drbd_v1_view_dump(const struct drbd_dump_84 *dump,
 	};
 }
 
-/* The view of device @d of a snapshot, or of no device if it has fewer. */
+/* Fill @view for device @d of @snapshot; without a device if there is none. */
 void drbd_v1_view_snapshot(const struct drbd_snapshot *snapshot, unsigned int d,
 			   struct drbd_v1_view *view)
 {
@@ -43,14 +43,14 @@ void drbd_v1_view_snapshot(const struct drbd_snapshot *snapshot, unsigned int d,
 	view->peer_device = peer ? &snapshot->peer_devices[d] : &no_peer_device;
 }
 
-/* 8.4 has no Detaching: it goes through Failed. */
+/* 8.4 has no Detaching: its number is Failed, and later ones are one lower. */
 static enum drbd_disk_state drbd_v1_disk_state(u32 disk)
 {
 	return disk > DRBD_D_DETACHING ? disk - 1 : disk;
 }
 
 /* Roles, connection states and replication states have the same numbers. */
-union drbd_state drbd_v1_state(const struct drbd_v1_view *view)
+static union drbd_state drbd_v1_state(const struct drbd_v1_view *view)
 {
 	const struct drbd_peer_device_state *pd = view->peer_device;
 	const struct drbd_resource_state *res = view->resource;
@@ -74,8 +74,9 @@ union drbd_state drbd_v1_state(const struct drbd_v1_view *view)
 	return s;
 }
 
-int drbd_v1_put_context(struct sk_buff *skb, const struct drbd_v1_view *view,
-			bool volume, bool addresses)
+static int drbd_v1_put_context(struct sk_buff *skb,
+			       const struct drbd_v1_view *view, bool volume,
+			       bool addresses)
 {
 	struct nlattr *nest = nla_nest_start_noflag(skb, DRBD_NLA_CFG_CONTEXT);
 	const struct drbd_path_addrs *ends = view->ends;
@@ -135,9 +136,10 @@ static int put_disk_info(struct sk_buff *skb, const struct drbd_v1_view *view)
 	return 0;
 }
 
-/* Not state_info_to_skb(): the tools go by which attributes are present. */
-int drbd_v1_put_state_info(struct sk_buff *skb, const struct drbd_v1_view *view,
-			   const struct drbd_v1_reason *reason)
+/* state_info_to_skb() puts all attributes, but the tools test for presence. */
+static int drbd_v1_put_state_info(struct sk_buff *skb,
+				  const struct drbd_v1_view *view,
+				  const struct drbd_v1_reason *reason)
 {
 	struct nlattr *nest = nla_nest_start_noflag(skb, DRBD_NLA_STATE_INFO);
 	const struct drbd_peer_device_state *pd = view->peer_device;
@@ -317,16 +319,15 @@ int drbd_v1_put_notification(struct sk_buff *skb,
 	struct drbd_notification_header nh = { .nh_type = type };
 	bool info = (type & ~NOTIFY_FLAGS) != NOTIFY_DESTROY;
 	struct drbd_genlmsghdr *header;
+	int err;
 
 	header = drbd_genl_put(skb, &drbd_v1_family, seq, objects[object].cmd,
 			       minor);
-	if (!header || drbd_notification_header_to_skb(skb, &nh) ||
-	    drbd_v1_put_object(skb, view, object, info)) {
-		genlmsg_cancel(skb, header);
+	if (!header)
 		return -EMSGSIZE;
-	}
-	genlmsg_end(skb, header);
-	return 0;
+	err = drbd_notification_header_to_skb(skb, &nh) ?:
+	      drbd_v1_put_object(skb, view, object, info);
+	return drbd_nl_end_msg(skb, header, err);
 }
 
 /*
@@ -343,7 +344,7 @@ int drbd_v1_put_notification(struct sk_buff *skb,
  * state and change notifications include them regardless.
  */
 
-/* They start as in 8.4. Protected by notify_mutex in family.c. */
+/* Initial values as in 8.4. Protected by notify_mutex in family.c. */
 static u32 event_seq = 2, notification_seq = 2;
 
 static void drbd_v1_multicast(struct sk_buff *skb, int err)
@@ -369,9 +370,7 @@ static void drbd_v1_send_event(const struct drbd_v1_view *view,
 			       view->device->minor);
 	err = !header || drbd_v1_put_context(skb, view, true, true) ||
 	      drbd_v1_put_state_info(skb, view, reason);
-	if (!err)
-		genlmsg_end(skb, header);
-	drbd_v1_multicast(skb, err);
+	drbd_v1_multicast(skb, drbd_nl_end_msg(skb, header, err));
 }
 
 static void drbd_v1_send_notification(const struct drbd_v1_view *view,
@@ -413,9 +412,7 @@ static void drbd_v1_send_helper(const struct drbd_v1_view *view,
 	err = !header || drbd_v1_put_context(skb, view, true, true) ||
 	      drbd_notification_header_to_skb(skb, &nh) ||
 	      drbd_helper_info_to_skb(skb, &info);
-	if (!err)
-		genlmsg_end(skb, header);
-	drbd_v1_multicast(skb, err);
+	drbd_v1_multicast(skb, drbd_nl_end_msg(skb, header, err));
 }
 
 /* An event outside of a state change */
@@ -553,6 +550,9 @@ void drbd_v1_notify_change(const struct drbd_snapshot *old,
 	for (d = 0; d < new->n_devices; d++) {
 		drbd_v1_view_snapshot(old, d, &before);
 		drbd_v1_view_snapshot(new, d, &after);
+		/* A device that has been deleted since is left blank. */
+		if (!after.device->resource[0])
+			continue;
 		reason.prev = drbd_v1_state(&before);
 		if (reason.prev.i != drbd_v1_state(&after).i)
 			drbd_v1_send_event(&after, &reason);

@@ -360,8 +360,7 @@ static int drbd_v2_get_parms(struct drbd_nl_request *req,
 	const struct drbd_nl_nest *nest = commands[info->genlhdr->cmd].nest;
 	const struct drbd_genlmsghdr *header = genl_info_userhdr(info);
 	struct nlattr *tb[DRBD_NL_ATTR_MAX + 1], *attr;
-	const struct nlattr *bad;
-	u16 missing;
+	bool defaults = header->flags & DRBD_GENL_F_SET_DEFAULTS;
 
 	if (req->op == DRBD_NL_NEW_PATH || req->op == DRBD_NL_DEL_PATH)
 		return drbd_v2_get_path(req, info->attrs[DRBD_V2_PATH_PARMS]);
@@ -373,9 +372,7 @@ static int drbd_v2_get_parms(struct drbd_nl_request *req,
 	if (attr &&
 	    nla_parse_nested_deprecated(tb, nest->max, attr, NULL, NULL))
 		return drbd_nl_invalid_attr(req, "nest");
-	return drbd_nl_read_parms(req, nest, attr ? tb : NULL,
-				  header->flags & DRBD_GENL_F_SET_DEFAULTS,
-				  &bad, &missing);
+	return drbd_nl_read_parms(req, nest, attr, tb, defaults, NULL);
 }
 
 static int drbd_v2_pre_doit(const struct genl_split_ops *ops,
@@ -702,40 +699,22 @@ static int drbd_v2_put_event(struct sk_buff *skb,
 			       drbd_v2_event_minor(event));
 	if (!header)
 		return -EMSGSIZE;
-	if (events[event->object].put(skb, event, type)) {
-		genlmsg_cancel(skb, header);
-		return -EMSGSIZE;
-	}
-	genlmsg_end(skb, header);
-	return 0;
+	return drbd_nl_end_msg(skb, header,
+			       events[event->object].put(skb, event, type));
 }
 
-static enum drbd_nl_dump_kind drbd_v2_dump_kind(u8 cmd)
-{
-	switch (cmd) {
-	case DRBD_V2_GET_RESOURCES:
-		return DRBD_NL_DUMP_RESOURCES;
-	case DRBD_V2_GET_DEVICES:
-		return DRBD_NL_DUMP_DEVICES;
-	case DRBD_V2_GET_CONNECTIONS:
-		return DRBD_NL_DUMP_CONNECTIONS;
-	case DRBD_V2_GET_PEER_DEVICES:
-		return DRBD_NL_DUMP_PEER_DEVICES;
-	case DRBD_V2_GET_PATHS:
-		return DRBD_NL_DUMP_PATHS;
-	default:
-		return DRBD_NL_DUMP_STATE;
-	}
-}
-
-/* The state of a dump, in &netlink_callback.ctx */
-struct dump {
-	struct drbd_nl_dump *list;
-	bool last;	/* a final message must follow the objects */
+static const enum drbd_nl_dump_kind dump_kinds[] = {
+	[DRBD_V2_GET_RESOURCES] = DRBD_NL_DUMP_RESOURCES,
+	[DRBD_V2_GET_DEVICES] = DRBD_NL_DUMP_DEVICES,
+	[DRBD_V2_GET_CONNECTIONS] = DRBD_NL_DUMP_CONNECTIONS,
+	[DRBD_V2_GET_PEER_DEVICES] = DRBD_NL_DUMP_PEER_DEVICES,
+	[DRBD_V2_GET_PATHS] = DRBD_NL_DUMP_PATHS,
+	[DRBD_V2_GET_INITIAL_STATE] = DRBD_NL_DUMP_STATE,
 };
 
 /* Restrict the dump to one resource, if the request names one. */
-static int drbd_v2_dump_filter(struct dump *dump, const struct genl_info *info,
+static int drbd_v2_dump_filter(struct drbd_nl_dump *dump,
+			       const struct genl_info *info,
 			       struct netlink_ext_ack *extack)
 {
 	struct nlattr *tb[DRBD_V2_CTX_MAX + 1], *attr;
@@ -743,7 +722,7 @@ static int drbd_v2_dump_filter(struct dump *dump, const struct genl_info *info,
 	int err;
 
 	attr = info->attrs[DRBD_V2_CFG_CONTEXT];
-	if (!attr || dump->list->kind == DRBD_NL_DUMP_RESOURCES)
+	if (!attr || dump->kind == DRBD_NL_DUMP_RESOURCES)
 		return 0;
 	err = nla_parse_nested_deprecated(tb, DRBD_V2_CTX_MAX, attr, NULL,
 					  extack);
@@ -753,9 +732,9 @@ static int drbd_v2_dump_filter(struct dump *dump, const struct genl_info *info,
 	if (!attr)
 		return 0;
 	if (nla_strscpy(name, attr, sizeof(name)) < 0 ||
-	    !drbd_nl_dump_filter(dump->list, name)) {
-		dump->list->over = true;
-		dump->last = true;
+	    !drbd_nl_dump_filter(dump, name)) {
+		dump->done = true;
+		dump->trailer_due = true;
 	}
 	return 0;
 }
@@ -763,59 +742,29 @@ static int drbd_v2_dump_filter(struct dump *dump, const struct genl_info *info,
 static int drbd_v2_dump_start(struct netlink_callback *cb)
 {
 	const struct genl_info *info = genl_info_dump(cb);
-	struct dump *dump = (void *)cb->ctx;
+	struct drbd_nl_dump *dump;
 	int err = 0;
 
-	NL_ASSERT_CTX_FITS(struct dump);
 	if (info->genlhdr->version != DRBD_V2_VERSION) {
 		NL_SET_ERR_MSG(cb->extack, "wrong API version");
 		return -EINVAL;
 	}
-	dump->list = drbd_nl_dump_new(drbd_v2_dump_kind(info->genlhdr->cmd));
-	if (!dump->list)
+	dump = drbd_nl_dump_new(dump_kinds[info->genlhdr->cmd]);
+	if (!dump)
 		return -ENOMEM;
-	if (dump->list->kind == DRBD_NL_DUMP_STATE)
-		dump->last = true;
+	cb->args[0] = (long)dump;
+	if (dump->kind == DRBD_NL_DUMP_STATE)
+		dump->trailer_due = true;
 	else
 		err = drbd_v2_dump_filter(dump, info, cb->extack);
 	if (err)
-		drbd_nl_dump_free(dump->list);
+		drbd_nl_dump_free(dump);
 	return err;
 }
 
 static int drbd_v2_dump_done(struct netlink_callback *cb)
 {
-	struct dump *dump = (void *)cb->ctx;
-
-	drbd_nl_dump_free(dump->list);
-	return 0;
-}
-
-static int drbd_v2_dump_resource(struct sk_buff *skb,
-				 const struct drbd_resource_dump *dump)
-{
-	if (drbd_v2_put_context(skb, dump->state.name, DRBD_UNSET, DRBD_UNSET,
-				NULL, NULL) ||
-	    put_nest(skb, &drbd_v2_res_opts_nest, &dump->opts) ||
-	    put_nest(skb, &drbd_v2_resource_info_nest, &dump->state) ||
-	    put_nest(skb, &drbd_v2_resource_statistics_nest, &dump->state))
-		return -EMSGSIZE;
-	return 0;
-}
-
-static int drbd_v2_dump_device(struct sk_buff *skb,
-			       const struct drbd_device_dump *dump)
-{
-	const struct drbd_device_state *state = &dump->state;
-
-	if (drbd_v2_put_context(skb, state->resource, state->volume, DRBD_UNSET,
-				NULL, NULL) ||
-	    (dump->has_disk &&
-	     put_nest(skb, &drbd_v2_disk_conf_nest, &dump->disk_conf)) ||
-	    put_nest(skb, &drbd_v2_device_conf_nest, &dump->conf) ||
-	    put_nest(skb, &drbd_v2_device_info_nest, state) ||
-	    put_device_statistics(skb, state))
-		return -EMSGSIZE;
+	drbd_nl_dump_free((struct drbd_nl_dump *)cb->args[0]);
 	return 0;
 }
 
@@ -833,104 +782,94 @@ static int put_net_conf(struct sk_buff *skb, const struct drbd_net_conf *conf,
 	return 0;
 }
 
-static int drbd_v2_dump_connection(struct sk_buff *skb,
-				   const struct drbd_connection_dump *dump,
-				   bool admin)
-{
-	const struct drbd_connection_state *state = &dump->state;
-
-	if (drbd_v2_put_context(skb, state->resource, DRBD_UNSET,
-				state->peer_node_id, state->name, NULL) ||
-	    put_net_conf(skb, &dump->conf, admin) ||
-	    drbd_v2_put_paths(skb, state) ||
-	    put_nest(skb, &drbd_v2_connection_info_nest, state) ||
-	    put_nest(skb, &drbd_v2_connection_statistics_nest, state))
-		return -EMSGSIZE;
-	return 0;
-}
-
-static int drbd_v2_dump_peer_device(struct sk_buff *skb,
-				    const struct drbd_peer_device_dump *dump)
-{
-	const struct drbd_peer_device_state *state = &dump->state;
-
-	if (drbd_v2_put_context(skb, state->resource, state->volume,
-				state->peer_node_id, state->conn_name, NULL) ||
-	    put_nest(skb, &drbd_v2_peer_device_info_nest, state) ||
-	    put_nest(skb, &drbd_v2_peer_device_statistics_nest, state) ||
-	    put_nest(skb, &drbd_v2_peer_device_opts_nest, &dump->conf))
-		return -EMSGSIZE;
-	return 0;
-}
-
-static int drbd_v2_dump_path(struct sk_buff *skb,
-			     const struct drbd_path_event *path)
-{
-	if (drbd_v2_put_context(skb, path->resource, DRBD_UNSET,
-				path->peer_node_id, path->conn_name,
-				&path->path->ends) ||
-	    put_nest(skb, &drbd_v2_path_info_nest, path->path))
-		return -EMSGSIZE;
-	return 0;
-}
-
 static int drbd_v2_put_object(struct sk_buff *skb, struct netlink_callback *cb,
-			      struct drbd_nl_dump *list)
+			      struct drbd_nl_dump *dump)
 {
-	switch (list->kind) {
+	const struct drbd_peer_device_state *pd = &dump->peer_device.state;
+	const struct drbd_connection_state *conn = &dump->connection.state;
+	const struct drbd_resource_state *res = &dump->res.state;
+	const struct drbd_device_state *dev = &dump->device.state;
+	const struct drbd_path_event *path = &dump->path_event;
+
+	switch (dump->kind) {
 	case DRBD_NL_DUMP_RESOURCES:
-		return drbd_v2_dump_resource(skb, &list->parent);
+		return drbd_v2_put_context(skb, res->name, DRBD_UNSET,
+					   DRBD_UNSET, NULL, NULL) ?:
+		       put_nest(skb, &drbd_v2_res_opts_nest, &dump->res.opts) ?:
+		       put_nest(skb, &drbd_v2_resource_info_nest, res) ?:
+		       put_nest(skb, &drbd_v2_resource_statistics_nest, res);
 	case DRBD_NL_DUMP_DEVICES:
-		return drbd_v2_dump_device(skb, &list->device);
+		if (drbd_v2_put_context(skb, dev->resource, dev->volume,
+					DRBD_UNSET, NULL, NULL))
+			return -EMSGSIZE;
+		if (dump->device.has_disk &&
+		    put_nest(skb, &drbd_v2_disk_conf_nest,
+			     &dump->device.disk_conf))
+			return -EMSGSIZE;
+		return put_nest(skb, &drbd_v2_device_conf_nest,
+				&dump->device.conf) ?:
+		       put_nest(skb, &drbd_v2_device_info_nest, dev) ?:
+		       put_device_statistics(skb, dev);
 	case DRBD_NL_DUMP_CONNECTIONS:
-		return drbd_v2_dump_connection(skb, &list->connection,
-					       drbd_nl_may_dump_secrets(cb));
+		return drbd_v2_put_context(skb, conn->resource, DRBD_UNSET,
+					   conn->peer_node_id, conn->name,
+					   NULL) ?:
+		       put_net_conf(skb, &dump->connection.conf,
+				    drbd_nl_may_dump_secrets(cb)) ?:
+		       drbd_v2_put_paths(skb, conn) ?:
+		       put_nest(skb, &drbd_v2_connection_info_nest, conn) ?:
+		       put_nest(skb, &drbd_v2_connection_statistics_nest, conn);
 	case DRBD_NL_DUMP_PEER_DEVICES:
-		return drbd_v2_dump_peer_device(skb, &list->peer_device);
+		return drbd_v2_put_context(skb, pd->resource, pd->volume,
+					   pd->peer_node_id, pd->conn_name,
+					   NULL) ?:
+		       put_nest(skb, &drbd_v2_peer_device_info_nest, pd) ?:
+		       put_nest(skb, &drbd_v2_peer_device_statistics_nest,
+				pd) ?:
+		       put_nest(skb, &drbd_v2_peer_device_opts_nest,
+				&dump->peer_device.conf);
 	case DRBD_NL_DUMP_PATHS:
-		return drbd_v2_dump_path(skb, &list->path_event);
+		return drbd_v2_put_context(skb, path->resource, DRBD_UNSET,
+					   path->peer_node_id, path->conn_name,
+					   &path->path->ends) ?:
+		       put_nest(skb, &drbd_v2_path_info_nest, path->path);
 	default:
 		return -EINVAL;
 	}
 }
 
-static u32 drbd_v2_dump_minor(const struct drbd_nl_dump *list)
+/* The ABI has the volume as minor in a filtered dump of peer devices. */
+static u32 drbd_v2_dump_minor(const struct drbd_nl_dump *dump)
 {
-	if (list->kind == DRBD_NL_DUMP_DEVICES)
-		return list->device.state.minor;
-	if (list->kind != DRBD_NL_DUMP_PEER_DEVICES)
+	if (dump->kind == DRBD_NL_DUMP_DEVICES)
+		return dump->device.state.minor;
+	if (dump->kind != DRBD_NL_DUMP_PEER_DEVICES)
 		return DRBD_UNSET;
-	return list->filter ? list->peer_device.state.volume :
-			      list->peer_device.state.minor;
+	return dump->filter ? dump->peer_device.state.volume :
+			      dump->peer_device.state.minor;
 }
 
 static int drbd_v2_put_dump_msg(struct sk_buff *skb,
 				struct netlink_callback *cb,
-				struct drbd_nl_dump *list)
+				struct drbd_nl_dump *dump)
 {
 	struct drbd_genlmsghdr *header;
-	int err;
 
-	if (list->kind == DRBD_NL_DUMP_STATE)
-		return drbd_v2_put_event(skb, &list->event, cb->nlh->nlmsg_seq,
-					 list->more);
-	header = drbd_genl_put_dump(skb, cb, drbd_v2_dump_minor(list));
+	if (dump->kind == DRBD_NL_DUMP_STATE)
+		return drbd_v2_put_event(skb, &dump->event, cb->nlh->nlmsg_seq,
+					 dump->more);
+	header = drbd_genl_put_dump(skb, cb, drbd_v2_dump_minor(dump));
 	if (!header)
 		return -EMSGSIZE;
-	err = drbd_v2_put_object(skb, cb, list);
-	if (err)
-		genlmsg_cancel(skb, header);
-	else
-		genlmsg_end(skb, header);
-	return err;
+	return drbd_nl_end_msg(skb, header, drbd_v2_put_object(skb, cb, dump));
 }
 
 /* Mark the end of the initial state, or report an unknown resource. */
 static int drbd_v2_put_trailer(struct sk_buff *skb, struct netlink_callback *cb,
-			       struct dump *dump)
+			       bool state)
 {
-	bool state = dump->list->kind == DRBD_NL_DUMP_STATE;
 	struct drbd_genlmsghdr *header;
+	int err = 0;
 
 	if (state)
 		header = drbd_genl_put(skb, &drbd_v2_family, cb->nlh->nlmsg_seq,
@@ -939,25 +878,24 @@ static int drbd_v2_put_trailer(struct sk_buff *skb, struct netlink_callback *cb,
 		header = drbd_genl_put_dump(skb, cb, DRBD_UNSET);
 	if (!header)
 		return -EMSGSIZE;
-	if (!state) {
+	if (state)
+		err = put_notification_header(skb, DRBD_EVENT_EXISTS);
+	else
 		header->ret_code = DRBD_ERR_RES_NOT_KNOWN;
-	} else if (put_notification_header(skb, DRBD_EVENT_EXISTS)) {
-		genlmsg_cancel(skb, header);
-		return -EMSGSIZE;
-	}
-	genlmsg_end(skb, header);
-	dump->last = false;
-	return 0;
+	return drbd_nl_end_msg(skb, header, err);
 }
 
 static int drbd_v2_dumpit(struct sk_buff *skb, struct netlink_callback *cb)
 {
-	struct dump *dump = (void *)cb->ctx;
+	struct drbd_nl_dump *dump = (struct drbd_nl_dump *)cb->args[0];
+	bool state = dump->kind == DRBD_NL_DUMP_STATE;
 	int err;
 
-	err = drbd_nl_dump_advance(skb, cb, dump->list, drbd_v2_put_dump_msg);
-	if (!err && dump->last)
-		err = drbd_v2_put_trailer(skb, cb, dump);
+	err = drbd_nl_dump_advance(skb, cb, dump, drbd_v2_put_dump_msg);
+	if (!err && dump->trailer_due) {
+		err = drbd_v2_put_trailer(skb, cb, state);
+		dump->trailer_due = err;
+	}
 	return skb->len ?: err;
 }
 

@@ -15,7 +15,7 @@ void drbd_fill_resource_state(struct drbd_resource *res,
 			      enum drbd_state_when when,
 			      struct drbd_resource_state *to)
 {
-	const struct drbd_res_vals *v = drbd_state_res_vals(s, when);
+	const struct drbd_res_vals *v = drbd_state_vals(s, when);
 
 	strscpy(to->name, res->name);
 	to->role = v->role;
@@ -33,7 +33,7 @@ void drbd_fill_device_state(struct drbd_device *dev,
 			    enum drbd_state_when when,
 			    struct drbd_device_state *to)
 {
-	const struct drbd_dev_vals *v = drbd_state_dev_vals(&s->dev[d], when);
+	const struct drbd_dev_vals *v = drbd_state_vals(&s->dev[d], when);
 
 	strscpy(to->resource, dev->res->name);
 	to->volume = dev->volume;
@@ -51,7 +51,7 @@ void drbd_fill_device_state(struct drbd_device *dev,
 	to->lower_pending = drbd_device_lower_pending(dev);
 	to->upper_blocked = !bio_list_empty(&dev->waiting) || dev->suspended ||
 			    (drbd_state_suspended(s, when) &&
-			     !drbd_state_res_vals(s, when)->fail_io);
+			     !drbd_state_vals(s, when)->fail_io);
 	if (v->disk <= DRBD_D_FAILED)
 		return;
 	strscpy(to->backing_dev, dev->disk_conf.backing_dev);
@@ -79,8 +79,7 @@ void drbd_fill_connection_state(struct drbd_connection *conn,
 				unsigned int c, enum drbd_state_when when,
 				struct drbd_connection_state *to)
 {
-	const struct drbd_conn_vals *v =
-		drbd_state_conn_vals(&s->conn[c], when);
+	const struct drbd_conn_vals *v = drbd_state_vals(&s->conn[c], when);
 	struct drbd_peer_device *pd;
 	struct drbd_path *path;
 	unsigned long volume;
@@ -114,7 +113,7 @@ void drbd_fill_peer_device_state(struct drbd_peer_device *pd,
 				 struct drbd_peer_device_state *to)
 {
 	const struct drbd_state_pd *sp = drbd_state_pd(s, d, c);
-	const struct drbd_pd_vals *v = drbd_state_pd_vals(sp, when);
+	const struct drbd_pd_vals *v = drbd_state_vals(sp, when);
 	int node = pd->conn->node_id;
 	u64 bits;
 
@@ -194,6 +193,45 @@ void drbd_snapshot_fill(struct drbd_resource *res,
 	rcu_read_unlock();
 }
 
+/*
+ * Do listeners know the device, the connection or both? DRBD_UNSET leaves one
+ * out. An object has a state before its create event, which reports the latest,
+ * and after its destroy event.
+ */
+static bool drbd_announced(struct drbd_resource *res, u32 volume, u32 node_id)
+{
+	struct drbd_connection *conn;
+	struct drbd_device *dev;
+
+	lockdep_assert_held(&res->notify);
+	guard(rcu)();
+	dev = xa_load(&res->devices, volume);
+	conn = xa_load(&res->connections, node_id);
+	return res->announced &&
+	       (volume == DRBD_UNSET || (dev && dev->announced)) &&
+	       (node_id == DRBD_UNSET || (conn && conn->announced));
+}
+
+/* Only StandAlone connections can be unknown, and those do not change. */
+static void drbd_hide_unannounced(struct drbd_resource *res,
+				  const struct drbd_state_vector *s,
+				  struct drbd_snapshot *old,
+				  const struct drbd_snapshot *new)
+{
+	unsigned int c, d, i = 0;
+
+	for (d = 0; d < s->ndev; d++) {
+		u32 volume = s->dev[d].volume;
+
+		if (!drbd_announced(res, volume, DRBD_UNSET))
+			old->devices[d] = new->devices[d];
+		for (c = 0; c < s->nconn; c++, i++) {
+			if (!drbd_announced(res, volume, s->conn[c].node_id))
+				old->peer_devices[i] = new->peer_devices[i];
+		}
+	}
+}
+
 /* Send the events for a state change. Runs in the state worker. */
 void drbd_notify_change(struct drbd_resource *res,
 			const struct drbd_state_vector *snap)
@@ -207,11 +245,14 @@ void drbd_notify_change(struct drbd_resource *res,
 		return;
 	old = drbd_snapshot_alloc(snap->nconn, snap->ndev, gfp);
 	new = drbd_snapshot_alloc(snap->nconn, snap->ndev, gfp);
+	guard(mutex)(&res->notify);
 	spin_lock_irq(&res->st.lock);
 	drbd_snapshot_fill(res, snap, DRBD_OLD, old);
 	drbd_snapshot_fill(res, snap, DRBD_NEW, new);
 	spin_unlock_irq(&res->st.lock);
-	drbd_nl_notify_change(old, new);
+	drbd_hide_unannounced(res, snap, old, new);
+	if (drbd_announced(res, DRBD_UNSET, DRBD_UNSET))
+		drbd_nl_notify_change(old, new);
 	kvfree(old);
 	kvfree(new);
 }
@@ -237,131 +278,191 @@ static void drbd_event_dump_84(struct drbd_resource *res,
 		dump->has_device = false;
 }
 
-/* An event about one object, outside of a state change */
-struct single_event {
-	struct kthread_work work;
-	struct drbd_states *st;
-	struct drbd_event event;
-	union {
-		struct drbd_resource_state resource;
-		struct drbd_device_state device;
-		struct drbd_connection_state connection;
-		struct drbd_peer_device_state peer_device;
-	};
+union drbd_object_state {
+	struct drbd_resource_state resource;
+	struct drbd_device_state device;
+	struct drbd_connection_state connection;
+	struct drbd_peer_device_state peer_device;
 };
 
-static void drbd_notify_object_work(struct kthread_work *work)
+/*
+ * Describe the current state of @dev, of @conn, of their peer device if both
+ * are given, or else of @res. Returns false if the object has been deleted.
+ */
+static bool drbd_fill_event(struct drbd_resource *res, struct drbd_device *dev,
+			    struct drbd_connection *conn,
+			    struct drbd_event *event,
+			    union drbd_object_state *state)
 {
-	struct single_event *state =
-		container_of(work, struct single_event, work);
+	int c = conn ? drbd_states_conn(&res->st, conn->node_id) : 0;
+	int d = dev ? drbd_states_dev(&res->st, dev->volume) : 0;
+	const struct drbd_state_vector *s = &res->st.s;
+	struct drbd_peer_device *pd;
 
-	drbd_nl_notify(&state->event, 1);
-	drbd_states_work_done(state->st);
-	kfree_sensitive(state->event.dump_84);
-	kfree(state);
-}
-
-static void drbd_notify_single_object(struct drbd_resource *res,
-				      struct drbd_device *dev,
-				      struct drbd_connection *conn,
-				      struct drbd_peer_device *pd,
-				      enum drbd_event_action action)
-{
-	struct drbd_event event = {
-		.action = action,
-		.dump_84 = drbd_event_alloc_84(res),
-	};
-	struct single_event *state;
-	int c, d;
-
-	state = kzalloc_obj(*state, GFP_NOIO | __GFP_NOFAIL);
-	spin_lock_irq(&res->st.lock);
-	d = dev ? drbd_states_dev(&res->st, dev->volume) : 0;
-	c = conn ? drbd_states_conn(&res->st, conn->node_id) : 0;
-	if (d < 0 || c < 0 ||
-	    (action == DRBD_EVENT_CHANGE && dev && dev->unregistered)) {
-		spin_unlock_irq(&res->st.lock);
-		goto out;
-	}
-	drbd_event_dump_84(res, dev, event.dump_84);
-	if (pd) {
-		event.object = DRBD_EVENT_PEER_DEVICE;
-		event.peer_device = &state->peer_device;
-		drbd_fill_peer_device_state(pd, &res->st.s, d, c, DRBD_OLD,
+	if (d < 0 || c < 0)
+		return false;
+	drbd_event_dump_84(res, dev, event->dump_84);
+	if (dev && conn) {
+		guard(rcu)();
+		pd = xa_load(&conn->peer_devices, dev->volume);
+		if (!pd)
+			return false;
+		event->object = DRBD_EVENT_PEER_DEVICE;
+		event->peer_device = &state->peer_device;
+		drbd_fill_peer_device_state(pd, s, d, c, DRBD_OLD,
 					    &state->peer_device);
 	} else if (conn) {
-		event.object = DRBD_EVENT_CONNECTION;
-		event.connection = &state->connection;
-		drbd_fill_connection_state(conn, &res->st.s, c, DRBD_OLD,
+		event->object = DRBD_EVENT_CONNECTION;
+		event->connection = &state->connection;
+		drbd_fill_connection_state(conn, s, c, DRBD_OLD,
 					   &state->connection);
 	} else if (dev) {
-		event.object = DRBD_EVENT_DEVICE;
-		event.device = &state->device;
-		drbd_fill_device_state(dev, &res->st.s, d, DRBD_OLD,
-				       &state->device);
+		event->object = DRBD_EVENT_DEVICE;
+		event->device = &state->device;
+		drbd_fill_device_state(dev, s, d, DRBD_OLD, &state->device);
 	} else {
-		event.object = DRBD_EVENT_RESOURCE;
-		event.resource = &state->resource;
-		drbd_fill_resource_state(res, &res->st.s, DRBD_OLD,
-					 &state->resource);
+		event->object = DRBD_EVENT_RESOURCE;
+		event->resource = &state->resource;
+		drbd_fill_resource_state(res, s, DRBD_OLD, &state->resource);
 	}
-	/* It has the current state, so must not overtake earlier changes. */
-	if (action == DRBD_EVENT_CHANGE) {
-		state->st = &res->st;
-		state->event = event;
-		kthread_init_work(&state->work, drbd_notify_object_work);
-		if (drbd_states_queue(&res->st, &state->work))
-			state = NULL;
+	return true;
+}
+
+/* A change of a device or peer device that is not a state change */
+struct single_event {
+	struct kthread_work work;
+	struct drbd_resource *res;
+	struct drbd_event event;
+	union drbd_object_state state;
+};
+
+static void drbd_single_event_free(struct single_event *single)
+{
+	kfree_sensitive(single->event.dump_84);
+	kfree(single);
+}
+
+static void drbd_single_event_work(struct kthread_work *work)
+{
+	struct single_event *single =
+		container_of(work, struct single_event, work);
+	struct drbd_resource *res = single->res;
+	struct drbd_peer_device_state *pd = &single->state.peer_device;
+	struct drbd_device_state *dev = &single->state.device;
+	bool known;
+
+	mutex_lock(&res->notify);
+	/* The resource may have been renamed since this was queued. */
+	if (single->event.object == DRBD_EVENT_DEVICE) {
+		strscpy(dev->resource, res->name);
+		known = drbd_announced(res, dev->volume, DRBD_UNSET);
+	} else {
+		strscpy(pd->resource, res->name);
+		known = drbd_announced(res, pd->volume, pd->peer_node_id);
 	}
+	if (known)
+		drbd_nl_notify(&single->event, 1);
+	mutex_unlock(&res->notify);
+	drbd_states_work_done(&res->st);
+	drbd_single_event_free(single);
+}
+
+static void drbd_notify_single(struct drbd_device *dev,
+			       struct drbd_connection *conn)
+{
+	struct drbd_resource *res = dev->res;
+	struct single_event *single;
+	bool queued;
+
+	single = kzalloc_obj(*single, GFP_NOIO | __GFP_NOFAIL);
+	kthread_init_work(&single->work, drbd_single_event_work);
+	single->res = res;
+	single->event.action = DRBD_EVENT_CHANGE;
+	single->event.dump_84 = drbd_event_alloc_84(res);
+	spin_lock_irq(&res->st.lock);
+	/* This is the current state; queue it behind earlier state changes. */
+	queued = !dev->unregistered &&
+		 drbd_fill_event(res, dev, conn, &single->event,
+				 &single->state) &&
+		 drbd_states_queue(&res->st, &single->work);
 	spin_unlock_irq(&res->st.lock);
-	if (action != DRBD_EVENT_CHANGE)
-		drbd_nl_notify(&event, 1);
-out:
-	if (state)
-		kfree_sensitive(event.dump_84);
-	kfree(state);
+	if (!queued)
+		drbd_single_event_free(single);
+}
+
+/* Events that listeners take as one change */
+struct event_group {
+	enum drbd_event_action action;
+	unsigned int count;
+	struct drbd_event *events;
+	union drbd_object_state *states;
+};
+
+static void drbd_event_group_add(struct event_group *group,
+				 struct drbd_resource *res,
+				 struct drbd_device *dev,
+				 struct drbd_connection *conn)
+{
+	struct drbd_event *event = &group->events[group->count];
+
+	event->action = group->action;
+	event->dump_84 = drbd_event_alloc_84(res);
+	guard(spinlock_irq)(&res->st.lock);
+	drbd_fill_event(res, dev, conn, event, &group->states[group->count++]);
 }
 
 /*
  * Send create or destroy events for @dev or @conn and its peer devices, or for
  * the resource if both are NULL. The object must exist. May sleep.
+ *
+ * The caller holds the mutex under which it adds or removes the object, so that
+ * the initial state of a new listener agrees with the events that follow.
  */
 void drbd_notify_object(struct drbd_resource *res, struct drbd_device *dev,
 			struct drbd_connection *conn,
 			enum drbd_event_action action)
 {
-	struct drbd_peer_device *pd;
+	unsigned int n = 1 + (conn ? res->st.s.ndev : res->st.s.nconn);
+	const gfp_t gfp = GFP_NOIO | __GFP_NOFAIL;
+	struct event_group group = { .action = action };
 	struct drbd_connection *c;
+	struct drbd_device *d;
 	unsigned long i;
 
+	group.events = kvmalloc_objs(*group.events, n, gfp | __GFP_ZERO);
+	group.states = kvmalloc_objs(*group.states, n, gfp | __GFP_ZERO);
+	guard(mutex)(&res->notify);
 	if (action == DRBD_EVENT_CREATE)
-		drbd_notify_single_object(res, dev, conn, NULL, action);
+		drbd_event_group_add(&group, res, dev, conn);
 	if (conn) {
-		xa_for_each(&conn->peer_devices, i, pd)
-			drbd_notify_single_object(res, pd->dev, conn, pd,
-						  action);
+		conn->announced = action == DRBD_EVENT_CREATE;
+		xa_for_each(&res->devices, i, d)
+			drbd_event_group_add(&group, res, d, conn);
 	} else if (dev) {
-		xa_for_each(&res->connections, i, c) {
-			pd = xa_load(&c->peer_devices, dev->volume);
-			if (pd)
-				drbd_notify_single_object(res, dev, c, pd,
-							  action);
-		}
+		dev->announced = action == DRBD_EVENT_CREATE;
+		xa_for_each(&res->connections, i, c)
+			drbd_event_group_add(&group, res, dev, c);
+	} else {
+		res->announced = action == DRBD_EVENT_CREATE;
 	}
 	if (action == DRBD_EVENT_DESTROY)
-		drbd_notify_single_object(res, dev, conn, NULL, action);
+		drbd_event_group_add(&group, res, dev, conn);
+	drbd_nl_notify(group.events, group.count);
+	for (i = 0; i < group.count; i++)
+		kfree_sensitive(group.events[i].dump_84);
+	kvfree(group.events);
+	kvfree(group.states);
 }
 
 void drbd_notify_peer_device(struct drbd_peer_device *pd)
 {
-	drbd_notify_single_object(pd->dev->res, pd->dev, pd->conn, pd,
-				  DRBD_EVENT_CHANGE);
+	drbd_notify_single(pd->dev, pd->conn);
 }
 
 /* The device was opened for the first time, or closed for the last. */
 void drbd_notify_opened(struct drbd_device *dev)
 {
-	drbd_notify_single_object(dev->res, dev, NULL, NULL, DRBD_EVENT_CHANGE);
+	drbd_notify_single(dev, NULL);
 }
 
 void drbd_notify_path_action(struct drbd_connection *conn,
@@ -379,6 +480,7 @@ void drbd_notify_path_action(struct drbd_connection *conn,
 		.object = DRBD_EVENT_PATH, .action = action, .path = &path_event,
 	};
 
+	guard(mutex)(&conn->res->notify);
 	drbd_fill_path_state(path, &state);
 	drbd_nl_notify(&event, 1);
 }
@@ -402,9 +504,12 @@ void drbd_notify_helper(struct drbd_resource *res, struct drbd_device *dev,
 		.dump_84 = drbd_event_alloc_84(res),
 	};
 
+	guard(mutex)(&res->notify);
 	scoped_guard(spinlock_irq, &res->st.lock)
 		drbd_event_dump_84(res, dev, event.dump_84);
-	drbd_nl_notify(&event, 1);
+	/* A helper can outlive the resource, whose name may be reused. */
+	if (drbd_announced(res, DRBD_UNSET, DRBD_UNSET))
+		drbd_nl_notify(&event, 1);
 	kfree_sensitive(event.dump_84);
 }
 

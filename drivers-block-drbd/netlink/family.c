@@ -190,12 +190,12 @@ bool drbd_nl_dump_filter(struct drbd_nl_dump *dump, const char *resource)
 	struct drbd_resource *found = dump->commands->resource_get(resource);
 
 	dump->filter = true;
-	dump->over = !found;
+	dump->done = !found;
 	if (!found)
 		return false;
 	dump->commands->resource_put(found);
 	strscpy(dump->resource, resource, sizeof(dump->resource));
-	dump->inside = true;
+	dump->in_resource = true;
 	return true;
 }
 
@@ -204,7 +204,7 @@ static int drbd_nl_dump_take_snapshots(struct drbd_nl_dump *dump, bool admin)
 {
 	if (!admin && !drbd_nl_dump_account(dump))
 		return -EBUSY;
-	dump->recorded = true;
+	dump->have_snapshots = true;
 	return dump->commands->snapshots(&dump->snapshots);
 }
 
@@ -239,8 +239,8 @@ static bool drbd_nl_next_object(struct drbd_nl_dump *dump,
 	switch (dump->kind) {
 	case DRBD_NL_DUMP_RESOURCES:
 		/* Only with a filter; the resource is its own single object. */
-		dump->inside = false;
-		return commands->resource_dump(resource, &dump->parent);
+		dump->in_resource = false;
+		return commands->resource_dump(resource, &dump->res);
 	case DRBD_NL_DUMP_DEVICES:
 		if (!commands->device_dump(resource, dump->volume,
 					   &dump->device))
@@ -288,14 +288,14 @@ static bool drbd_nl_next_resource(struct drbd_nl_dump *dump)
 		resource = commands->resource_next(dump->resource);
 		if (!resource)
 			break;
-		found = commands->resource_dump(resource, &dump->parent);
+		found = commands->resource_dump(resource, &dump->res);
 		/*
 		 * If it was renamed meanwhile, continuing from its new name
 		 * could skip others; look again.
 		 */
 		again = commands->resource_next(dump->resource);
 		if (again == resource)
-			strscpy(dump->resource, dump->parent.state.name);
+			strscpy(dump->resource, dump->res.state.name);
 		else
 			found = false;
 		if (again)
@@ -341,9 +341,9 @@ static bool drbd_nl_dump_next(struct drbd_nl_dump *dump)
 		struct drbd_resource *resource;
 		bool found = false;
 
-		if (!dump->inside && !drbd_nl_next_resource(dump))
+		if (!dump->in_resource && !drbd_nl_next_resource(dump))
 			return false;
-		dump->inside = true;
+		dump->in_resource = true;
 		resource = dump->commands->resource_get(dump->resource);
 		if (resource) {
 			found = drbd_nl_next_object(dump, resource);
@@ -351,7 +351,7 @@ static bool drbd_nl_dump_next(struct drbd_nl_dump *dump)
 		}
 		if (found)
 			return true;
-		dump->inside = false;
+		dump->in_resource = false;
 	}
 }
 
@@ -368,12 +368,12 @@ int drbd_nl_dump_advance(struct sk_buff *skb, struct netlink_callback *cb,
 {
 	int err = 0;
 
-	if (dump->kind == DRBD_NL_DUMP_STATE && !dump->recorded)
+	if (dump->kind == DRBD_NL_DUMP_STATE && !dump->have_snapshots)
 		err = drbd_nl_dump_take_snapshots(dump,
 						  drbd_nl_may_dump_secrets(cb));
-	while (!err && !dump->over) {
-		dump->over = !dump->pending && !drbd_nl_dump_next(dump);
-		if (!dump->over)
+	while (!err && !dump->done) {
+		dump->done = !dump->pending && !drbd_nl_dump_next(dump);
+		if (!dump->done)
 			err = put(skb, cb, dump);
 		dump->pending = err;
 	}

@@ -55,14 +55,16 @@ struct drbd_nl_dump {
 	const struct drbd_commands *commands;
 	enum drbd_nl_dump_kind kind;
 	bool filter;	/* list only @resource */
-	bool inside;	/* the objects of @resource come next */
-	bool recorded;	/* @snapshots have been taken */
+	bool in_resource;	/* the objects of @resource come next */
+	bool have_snapshots;	/* @snapshots have been taken */
 	/* in user_dumps, if @uid is unprivileged */
 	struct list_head user_entry;
 	kuid_t uid;
-	bool over;	/* the end has been reached */
+	bool done;	/* the end has been reached */
 	bool pending;	/* the current object has not been sent yet */
-	char resource[DRBD_NAME_SIZE];	/* with the next two: the last object */
+	bool trailer_due;	/* family "drbd": a last message must follow */
+	/* the cursor: identifiers of the last object, "" or -1 at the start */
+	char resource[DRBD_NAME_SIZE];
 	s32 volume;
 	s32 peer_node_id;
 	unsigned int path;	/* index of the next path in @connection */
@@ -71,7 +73,7 @@ struct drbd_nl_dump {
 	struct drbd_path_event path_event;
 	struct drbd_event event;
 	bool more;	/* @event is not the last of its resource */
-	struct drbd_resource_dump parent;	/* current resource */
+	struct drbd_resource_dump res;	/* the current resource */
 	union {
 		struct drbd_device_dump device;
 		struct drbd_connection_dump connection;

@@ -12,6 +12,7 @@
 #include <linux/slab.h>
 #include <linux/sprintf.h>
 #include <linux/string.h>
+#include <net/genetlink.h>
 #include <net/net_namespace.h>
 #include <net/netlink.h>
 
@@ -41,11 +42,6 @@ static bool drbd_nl_get_value(const struct nlattr *attr, enum drbd_nl_kind kind,
 	case DRBD_NL_FLAG:
 		*(bool *)member = true;
 		return length == 0;
-	case DRBD_NL_BOOL32:
-		if (length != sizeof(u32))
-			return false;
-		*(bool *)member = nla_get_u32(attr);
-		return true;
 	case DRBD_NL_U32:
 		if (length != sizeof(u32))
 			return false;
@@ -63,8 +59,9 @@ static bool drbd_nl_get_value(const struct nlattr *attr, enum drbd_nl_kind kind,
 		memcpy(member, nla_data(attr), used);
 		memset(member + used, 0, size - used);
 		return true;
+	default:
+		return false;
 	}
-	return false;
 }
 
 static int drbd_nl_put_value(struct sk_buff *skb, int attr,
@@ -74,8 +71,6 @@ static int drbd_nl_put_value(struct sk_buff *skb, int attr,
 	switch (kind) {
 	case DRBD_NL_BOOL:
 		return nla_put_u8(skb, attr, *(const bool *)member);
-	case DRBD_NL_FLAG:
-		return *(const bool *)member ? nla_put_flag(skb, attr) : 0;
 	case DRBD_NL_BOOL32:
 		return nla_put_u32(skb, attr, *(const bool *)member);
 	case DRBD_NL_U32:
@@ -85,8 +80,9 @@ static int drbd_nl_put_value(struct sk_buff *skb, int attr,
 			nla_put_u64_64bit(skb, attr, *(const u64 *)member, pad);
 	case DRBD_NL_STRING:
 		return nla_put_string(skb, attr, member);
+	default:
+		return -EINVAL;
 	}
-	return -EINVAL;
 }
 
 static enum drbd_nl_kind drbd_nl_option_kind(const struct drbd_option *option)
@@ -105,49 +101,22 @@ static enum drbd_nl_kind drbd_nl_option_kind(const struct drbd_option *option)
 
 /*
  * Read the attributes in @tb into @to, leaving other members unchanged. Returns
- * NULL, or the name of the invalid attribute @bad.
+ * NULL, or the field whose attribute is invalid.
  */
-const char *drbd_nl_get_fields(struct nlattr **tb,
-			       const struct drbd_nl_nest *nest, void *to,
-			       const struct nlattr **bad)
+const struct drbd_nl_field *
+drbd_nl_get_fields(struct nlattr **tb, const struct drbd_nl_nest *nest,
+		   void *to)
 {
 	unsigned int i;
 
 	for (i = 0; i < nest->count; i++) {
 		const struct drbd_nl_field *field = &nest->fields[i];
+		const struct nlattr *attr = tb[field->attr];
 
-		*bad = tb[field->attr];
-		if (*bad && !drbd_nl_get_value(*bad, field->kind,
+		if (attr && !drbd_nl_get_value(attr, field->kind,
 					       to + field->offset, field->size))
-			return field->name;
+			return field;
 	}
-	*bad = NULL;
-	return NULL;
-}
-
-/*
- * Like drbd_nl_get_fields(), for options. Sets bit i of @given if the i-th
- * option is present.
- */
-const char *drbd_nl_get_options(struct nlattr **tb,
-				const struct drbd_nl_nest *nest, void *conf,
-				u64 *given, const struct nlattr **bad)
-{
-	unsigned int i;
-
-	*given = 0;
-	for (i = 0; i < nest->options->count; i++) {
-		const struct drbd_option *option = &nest->options->options[i];
-
-		*bad = tb[nest->attrs[i]];
-		if (!*bad)
-			continue;
-		if (!drbd_nl_get_value(*bad, drbd_nl_option_kind(option),
-				       conf + option->offset, option->size))
-			return option->name;
-		*given |= BIT_ULL(i);
-	}
-	*bad = NULL;
 	return NULL;
 }
 
@@ -205,6 +174,19 @@ int drbd_nl_put_options(struct sk_buff *skb, const struct drbd_nl_nest *nest,
 			return err;
 	}
 	return 0;
+}
+
+/*
+ * Finish the message at @header, or remove it if building it has failed with
+ * @err, in which case @header may be NULL. Returns @err.
+ */
+int drbd_nl_end_msg(struct sk_buff *skb, void *header, int err)
+{
+	if (err)
+		genlmsg_cancel(skb, header);
+	else
+		genlmsg_end(skb, header);
+	return err;
 }
 
 /*
@@ -453,27 +435,37 @@ int drbd_nl_invalid_attr(struct drbd_nl_request *req, const char *name)
 
 static int drbd_nl_read_options(struct drbd_nl_request *req,
 				const struct drbd_nl_nest *nest,
-				struct nlattr **tb, const struct nlattr **bad,
-				u16 *missing)
+				struct nlattr *attr, struct nlattr **tb,
+				struct netlink_ext_ack *extack)
 {
 	const struct drbd_option_set *set = nest->options;
 	const struct drbd_option *option;
 	char text[DRBD_OPTION_TEXT_SIZE];
-	const char *name;
+	void *conf = &req->conf;
 	unsigned int i;
 
-	name = drbd_nl_get_options(tb, nest, &req->conf, &req->change.given,
-				   bad);
-	if (name)
-		return drbd_nl_invalid_attr(req, name);
+	for (i = 0; i < set->count; i++) {
+		const struct nlattr *value = tb[nest->attrs[i]];
+
+		if (!value)
+			continue;
+		option = &set->options[i];
+		if (!drbd_nl_get_value(value, drbd_nl_option_kind(option),
+				       conf + option->offset, option->size)) {
+			NL_SET_BAD_ATTR(extack, value);
+			return drbd_nl_invalid_attr(req, option->name);
+		}
+		req->change.given |= BIT_ULL(i);
+	}
 	option = drbd_options_find_missing(set, req->change.given);
 	if (option && ops[req->op].create) {
-		*missing = nest->attrs[option - set->options];
+		NL_SET_ERR_ATTR_MISS(extack, attr,
+				     nest->attrs[option - set->options]);
 		return drbd_nl_missing_attr(req, option->name);
 	}
 	option = drbd_options_find_invariant(set, req->change.given);
 	if (option && !ops[req->op].create) {
-		*bad = tb[nest->attrs[option - set->options]];
+		NL_SET_BAD_ATTR(extack, tb[nest->attrs[option - set->options]]);
 		drbd_cmd_text(&req->cmd, "can not change invariant setting: %s",
 			      option->name);
 		return DRBD_ERR_MANDATORY_TAG;
@@ -483,43 +475,48 @@ static int drbd_nl_read_options(struct drbd_nl_request *req,
 		    drbd_option_check(&set->options[i], &req->conf, text,
 				      sizeof(text)))
 			continue;
-		*bad = tb[nest->attrs[i]];
+		NL_SET_BAD_ATTR(extack, tb[nest->attrs[i]]);
 		return drbd_nl_invalid_attr(req, text);
 	}
 	return DRBD_NO_ERROR;
 }
 
 /*
- * Read the parameters or options in @tb, which is NULL if the nest is absent.
- * @defaults resets the options that are not given. An error adds a message, and
- * sets @bad or the attribute number @missing if one is at fault.
+ * Read the parameters or options in the nest @attr, which is NULL if absent,
+ * and otherwise has been parsed into @tb. @defaults resets the options that are
+ * not given. An error adds a message, and names the attribute in @extack unless
+ * that is NULL.
  */
 int drbd_nl_read_parms(struct drbd_nl_request *req,
-		       const struct drbd_nl_nest *nest, struct nlattr **tb,
-		       bool defaults, const struct nlattr **bad, u16 *missing)
+		       const struct drbd_nl_nest *nest, struct nlattr *attr,
+		       struct nlattr **tb, bool defaults,
+		       struct netlink_ext_ack *extack)
 {
 	const struct drbd_option_set *set = ops[req->op].options;
-	const char *name;
+	const struct drbd_nl_field *invalid;
 
 	req->change.defaults = defaults;
 	req->change.values = &req->conf;
-	*bad = NULL;
-	*missing = 0;
-	if (!tb) {
+	if (!attr) {
 		const struct drbd_option *option = NULL;
 
 		if (ops[req->op].create)
 			option = drbd_options_find_missing(set, 0);
-		return option ? drbd_nl_missing_attr(req, option->name) :
-				DRBD_NO_ERROR;
+		if (!option)
+			return DRBD_NO_ERROR;
+		NL_SET_ERR_ATTR_MISS(extack, NULL, nest->attr);
+		return drbd_nl_missing_attr(req, option->name);
 	}
 	if (nest->options)
-		return drbd_nl_read_options(req, nest, tb, bad, missing);
-	name = drbd_nl_get_fields(tb, nest, &req->parms, bad);
-	return name ? drbd_nl_invalid_attr(req, name) : DRBD_NO_ERROR;
+		return drbd_nl_read_options(req, nest, attr, tb, extack);
+	invalid = drbd_nl_get_fields(tb, nest, &req->parms);
+	if (!invalid)
+		return DRBD_NO_ERROR;
+	NL_SET_BAD_ATTR(extack, tb[invalid->attr]);
+	return drbd_nl_invalid_attr(req, invalid->name);
 }
 
-/* Check for required parameters, and apply the activity log defaults. */
+/* Check for required parameters, and note if a new activity log is wanted. */
 static int drbd_nl_complete_parms(struct drbd_nl_request *req)
 {
 	struct drbd_resize_parms *resize = &req->parms.resize;
@@ -532,10 +529,6 @@ static int drbd_nl_complete_parms(struct drbd_nl_request *req)
 		return DRBD_NO_ERROR;
 	resize->al_given = resize->al_stripes != DRBD_UNSET ||
 			   resize->al_stripe_size != DRBD_UNSET;
-	if (resize->al_stripes == DRBD_UNSET)
-		resize->al_stripes = 1;
-	if (resize->al_stripe_size == DRBD_UNSET)
-		resize->al_stripe_size = 32;
 	return DRBD_NO_ERROR;
 }
 

@@ -21,14 +21,15 @@
  */
 
 struct drbd_address;
+struct netlink_ext_ack;
 struct nlattr;
 struct sk_buff;
 
 /* The type of an attribute and of the matching member */
 enum drbd_nl_kind {
 	DRBD_NL_BOOL,	/* u8 attribute, bool member */
-	DRBD_NL_FLAG,	/* flag attribute, bool member */
-	DRBD_NL_BOOL32,	/* u32 attribute, bool member */
+	DRBD_NL_FLAG,	/* flag attribute, bool member; only received */
+	DRBD_NL_BOOL32,	/* u32 attribute, bool member; only sent */
 	DRBD_NL_U32,
 	DRBD_NL_U64,
 	DRBD_NL_STRING,	/* NUL-terminated; char array member */
@@ -61,18 +62,16 @@ struct drbd_nl_nest {
 /* Upper bound for the attribute numbers in the nests of all dialects */
 #define DRBD_NL_ATTR_MAX	44
 
-const char *drbd_nl_get_fields(struct nlattr **tb,
-			       const struct drbd_nl_nest *nest, void *to,
-			       const struct nlattr **bad);
-const char *drbd_nl_get_options(struct nlattr **tb,
-				const struct drbd_nl_nest *nest, void *conf,
-				u64 *given, const struct nlattr **bad);
+const struct drbd_nl_field *
+drbd_nl_get_fields(struct nlattr **tb, const struct drbd_nl_nest *nest,
+		   void *to);
 bool drbd_nl_get_address(const struct nlattr *attr,
 			 struct drbd_address *address);
 int drbd_nl_put_fields(struct sk_buff *skb, const struct drbd_nl_nest *nest,
 		       const void *from, int pad);
 int drbd_nl_put_options(struct sk_buff *skb, const struct drbd_nl_nest *nest,
 			const void *conf, u8 without, int pad);
+int drbd_nl_end_msg(struct sk_buff *skb, void *header, int err);
 
 /*
  * Request handling, common to all dialects
@@ -119,7 +118,7 @@ enum drbd_nl_op {
 	DRBD_NL_OPS,
 };
 
-/* The objects that a command requires; after RESOURCE, each adds one. */
+/* The objects that a command requires; from RESOURCE on they accumulate. */
 enum drbd_nl_need {
 	DRBD_NL_NEED_NOTHING,
 	DRBD_NL_NEED_MINOR,	/* only a device, named by its minor */
@@ -165,7 +164,7 @@ struct drbd_nl_request {
 		struct drbd_peer_device_conf peer_device_conf;
 	} conf;
 	u32 timeout_type;	/* result of DRBD_NL_TIMEOUT_TYPE */
-	/* of the caller, and of the thread that runs the command */
+	/* held by the caller, and by the thread of drbd_cmd_run() */
 	refcount_t refs;
 	/* run by that thread */
 	int (*fn)(struct drbd_cmd *cmd, void *arg);
@@ -185,8 +184,9 @@ const char *drbd_nl_text_next(const struct drbd_nl_request *req,
 int drbd_nl_resolve(struct drbd_nl_request *req);
 int drbd_nl_resolve_as(struct drbd_nl_request *req, enum drbd_nl_need need);
 int drbd_nl_read_parms(struct drbd_nl_request *req,
-		       const struct drbd_nl_nest *nest, struct nlattr **tb,
-		       bool defaults, const struct nlattr **bad, u16 *missing);
+		       const struct drbd_nl_nest *nest, struct nlattr *attr,
+		       struct nlattr **tb, bool defaults,
+		       struct netlink_ext_ack *extack);
 int drbd_nl_run(struct drbd_nl_request *req);
 
 int drbd_nl_missing_attr(struct drbd_nl_request *req, const char *name);

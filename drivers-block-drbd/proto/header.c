@@ -105,10 +105,7 @@ int drbd_wire_header_decode(const u8 *buf, u32 len, u32 version,
 		break;
 	case DRBD_WIRE_H100:
 		vnr = get_unaligned_be16(buf + 4);
-		if (vnr == NO_VOLUME_16)
-			head->vnr = DRBD_NO_VOLUME;
-		else
-			head->vnr = vnr;
+		head->vnr = vnr == NO_VOLUME_16 ? DRBD_NO_VOLUME : (s32)vnr;
 		head->number = get_unaligned_be16(buf + 6);
 		head->len = get_unaligned_be32(buf + 8);
 		pad = get_unaligned_be32(buf + 12);

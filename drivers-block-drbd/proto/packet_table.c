@@ -362,7 +362,11 @@ static const struct drbd_wire_field offer_fields[] = {
 	PAD(52),
 };
 
-/* Name, stream, scope, first and last protocol version */
+/*
+ * A row has the name, the stream (D for data, C for control), the scope, and
+ * the first and last protocol version. L() gives the layout of the fixed part,
+ * T() the kind of tail, FF_* a required feature.
+ */
 #define PACKET(_name, _stream, _scope, _since, _until, ...) { \
 	.name = "P_" #_name, \
 	.number = DRBD_P_##_name, \

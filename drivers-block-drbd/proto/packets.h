@@ -211,11 +211,8 @@ struct drbd_wire_uuids {
 	u64 bitmap_uuids_mask;	/* P_UUIDS110: whose bitmap UUID follows */
 };
 
-/* Flags of a two-phase commit request */
-enum drbd_wire_twopc_flag {
-	DRBD_WIRE_HAS_FLAGS = 0x80000000,	/* DRBD_FF_2PC_V2 layout */
-	DRBD_WIRE_HAS_REACHABLE = 0x40000000,	/* instead of mask and value */
-};
+/* Always set in the flags of a request with the DRBD_FF_2PC_V2 layout */
+#define DRBD_WIRE_HAS_FLAGS	0x80000000
 
 /* P_TWOPC_PREPARE, _PREP_RSZ, _COMMIT, _ABORT */
 struct drbd_wire_twopc {
@@ -229,13 +226,13 @@ struct drbd_wire_twopc {
 	u16 dds_flags;		/* PREP_RSZ: DRBD_SIZE_* */
 	u64 primary_nodes;	/* COMMIT, ABORT; resize: diskful ones */
 	/*
-	 * COMMIT, ABORT: reachable nodes (DRBD_WIRE_HAS_REACHABLE), the new
+	 * COMMIT, ABORT: reachable nodes (DRBD_TWOPC_HAS_REACHABLE), the new
 	 * size in sectors (resize), or drbd_wire_twopc_verdict()
 	 */
 	u64 verdict;
 };
 
-/* The verdict field of a COMMIT without DRBD_WIRE_HAS_REACHABLE */
+/* The verdict field of a COMMIT without DRBD_TWOPC_HAS_REACHABLE */
 static inline u64 drbd_wire_twopc_verdict(struct drbd_wire_change change)
 {
 	return (u64)change.mask << 32 | change.val;

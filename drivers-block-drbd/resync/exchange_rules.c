@@ -771,14 +771,19 @@ static void uuid_node_resynced(struct drbd_uuids *ids,
 		uuid_copy_slot(ids, found, n, partial, moves);
 }
 
-/* The sender has the same bitmap UUID for two nodes; do likewise. */
+/*
+ * The sender has the same bitmap UUID for two nodes; do likewise, but do not go
+ * back to an earlier generation. A sync target enters its own old one for all
+ * absent nodes, also for those that left after it.
+ */
 static void uuid_follow_slot_copy(struct drbd_uuids *ids, u64 uuid, int n,
 				  u64 partial, struct drbd_bitmap_moves *moves)
 {
 	int found = uuid_find_slot(ids, uuid);
 
 	if (found == DRBD_NO_NODE ||
-	    !(ids->slots[found].flags & DRBD_MDF_HAVE_BITMAP))
+	    !(ids->slots[found].flags & DRBD_MDF_HAVE_BITMAP) ||
+	    (s64)(ids->slots[found].dagtag - ids->slots[n].dagtag) < 0)
 		return;
 	if (ids->slots[n].uuid && !drbd_uuid_equal(ids->slots[n].uuid, uuid))
 		uuid_copy_slot(ids, found, n, partial, moves);
@@ -849,6 +854,8 @@ void drbd_uuid_detect_finished(struct drbd_uuids *ids,
 			uuid_node_resynced(ids, env, from, n, same, partial,
 					   moves);
 	}
+	/* Two nodes that followed each other's copies would never agree. */
+	moves->notify_peers = moves->changed;
 	uuid_detect_slot_copies(ids, env, from, partial, moves);
 }
 
@@ -902,8 +909,9 @@ u64 drbd_uuid_reported_weak(const struct drbd_uuid_env *env)
 			continue;
 		if (peer->disk == DRBD_D_UP_TO_DATE)
 			good |= drbd_node_mask(n);
+		/* Without an UpToDate disk, a Primary lists itself too. */
 		if (node_mask_is_weak(peer))
-			weak |= peer->uuids->node_mask;
+			weak |= peer->uuids->node_mask & ~drbd_node_mask(n);
 	}
 	return weak & ~good;
 }

@@ -60,6 +60,24 @@ static noinline_for_stack bool drbd_source_lags(struct drbd_peer_device *pd)
 	return drbd_uuid_peer_lags(&env, pd->conn->node_id);
 }
 
+/*
+ * Does the source, by its last report, follow a Primary that is none for us?
+ * After a demotion, no flush round covers the last writes, and P_OUT_OF_SYNC
+ * for them may be on its way. The source's next report follows those.
+ */
+static noinline_for_stack bool
+drbd_source_report_stale(struct drbd_peer_device *pd)
+{
+	struct drbd_uuid_env env;
+
+	if (!pd->uuids_valid || pd->uuids.flags & DRBD_UUID_FLAG_STABLE)
+		return false;
+	drbd_volume_uuid_env(pd->dev, &env);
+	return env.peer[pd->conn->node_id].role != DRBD_ROLE_PRIMARY &&
+	       pd->uuids.node_mask & ~drbd_uuid_authoritative(&env) &
+	       ~drbd_node_mask(pd->dev->res->node_id);
+}
+
 /* Are there writes that we still lack, or may lack? */
 static bool drbd_resync_writes_missing(struct drbd_peer_device *pd)
 {
@@ -89,7 +107,8 @@ static bool drbd_resync_compute_result(struct drbd_peer_device *pd,
 		.peer_disk = sp->old.disk,
 		.failed = r->progress.failed,
 		/* An earlier stable resync may still count. */
-		.stable = !r->unstable || dev->resync_stable,
+		.stable = (!r->unstable && !drbd_source_report_stale(pd)) ||
+			  dev->resync_stable,
 		.source_crashed = r->crashed_source,
 		.source_lags = drbd_source_lags(pd) || st->s.weak,
 		.has_uuids = pd->uuids_valid,
@@ -97,16 +116,16 @@ static bool drbd_resync_compute_result(struct drbd_peer_device *pd,
 		.flushing = drbd_resync_writes_missing(pd),
 		.primary = st->s.old.role == DRBD_ROLE_PRIMARY,
 	};
-	/* Use its latest report: another source may have updated it. */
+	/* The target's last P_STATE counts: it may have had other sources. */
 	if (!input->target && !drbd_repl_is_verify(input->repl))
 		input->peer_disk = pd->state.disk;
 	drbd_resync_finish(input, result);
 	return !(result->flags & DRBD_FINISH_IGNORE);
 }
 
-/* Masks of the peers that finishing as target reveals something about */
+/* Node masks that result from adopting the source's UUIDs */
 struct drbd_resync_findings {
-	u64 outdated;
+	u64 outdated;	/* they are behind our new current UUID */
 	u64 split;	/* we have a split brain with them */
 };
 
@@ -165,7 +184,10 @@ static bool drbd_source_is_older(struct drbd_peer_device *pd)
 	       drbd_uuid_in_history(ids->history, pd->uuids.current_uuid);
 }
 
-/* A source does not report the end. Don't take it for started next time. */
+/*
+ * A source sends no P_STATE at the end. Reset its last reported state, or the
+ * next resync would assume that the source has already started.
+ */
 static void drbd_resync_forget_source(struct drbd_peer_device *pd)
 {
 	if (drbd_repl_is_source(pd->last_conn))
@@ -296,7 +318,7 @@ drbd_resync_finish_state_change(struct drbd_peer_device *pd, u64 outdated,
 	drbd_resync_end_paused(dev, d, result.flags);
 	if (result.flags & DRBD_FINISH_TAKE_UUIDS)
 		drbd_resync_reassess_peers(dev, d, outdated);
-	/* The target's report is a fact, even if a new voter costs quorum. */
+	/* The target has finished; this cannot be refused, even for quorum. */
 	if (!input->target)
 		chg.flags |= DRBD_CHG_HARD;
 	rv = drbd_change_end(&chg);
@@ -368,6 +390,11 @@ void drbd_resync_finish_target(struct drbd_peer_device *pd)
 			drbd_in_sync_report(dev, pd->conn->node_id, &range);
 	}
 	flush_delayed_work(&dev->in_sync_work);
+	/*
+	 * The ping must not overtake queued acks: an 8.4 source that still has
+	 * bits when our P_STATE arrives stays SyncSource.
+	 */
+	drbd_acks_send(pd->conn);
 	if (drbd_uuids_frozen(dev) || !drbd_ping_peer(pd->conn) ||
 	    drbd_uuids_frozen(dev))
 		return;
@@ -443,7 +470,10 @@ bool drbd_verify_finish(struct drbd_peer_device *pd)
 	return drbd_change_end(&chg) >= DRBD_SS_SUCCESS;
 }
 
-/* The verify source has finished, which it may do at any position. */
+/*
+ * The verify source has finished, which it may do at any position. If it has
+ * lost its disk instead, the state change for that aborts the verify.
+ */
 static bool drbd_verify_peer_ended(struct drbd_peer_device *pd, u8 before,
 				   const struct drbd_wire_state *state)
 {
@@ -452,6 +482,7 @@ static bool drbd_verify_peer_ended(struct drbd_peer_device *pd, u8 before,
 	spin_lock_irq(&pd->dev->res->st.lock);
 	ended = drbd_pd_repl(pd) == DRBD_R_VERIFY_T &&
 		state->conn == DRBD_R_ESTABLISHED &&
+		state->disk >= DRBD_D_INCONSISTENT &&
 		(before == DRBD_R_VERIFY_S || pd->resync.verify.running);
 	spin_unlock_irq(&pd->dev->res->st.lock);
 	if (!ended || !drbd_verify_finish(pd))
@@ -528,7 +559,7 @@ bool drbd_resync_peer_reports_end(struct drbd_peer_device *pd, u8 before,
  * P_OUT_OF_SYNC.
  */
 
-/* The peers that this Primary cannot ask to answer. */
+/* Mask of the peers to which Primary @e->node_id sends no P_FLUSH_FORWARD */
 static u64 drbd_flush_unreachable_peers(struct drbd_resource *res,
 					const struct drbd_effect *e)
 {
@@ -597,8 +628,9 @@ bool drbd_flush_peer_reached(struct drbd_peer_device *pd,
 
 /*
  * The peer has lost @primary, and has accounted for its writes. If it is our
- * source and the only good disk, that Primary starts no generation that would
- * name it as weak, and cannot ask it to answer a round.
+ * source and the only UpToDate peer, that Primary sends no new UUID that would
+ * report it as weak. It cannot send it P_FLUSH_FORWARD either, so stop waiting
+ * for its P_FLUSH_REQUESTS_ACK.
  */
 void drbd_flush_source_lost_primary(struct drbd_peer_device *pd, int primary)
 {
@@ -818,7 +850,6 @@ static void drbd_in_sync_send_to_nodes(struct drbd_device *dev, u64 nodes,
 		if (!(nodes & drbd_node_mask(conn->node_id)) ||
 		    drbd_conn_is_84(conn))
 			continue;
-		reinit_completion(&send.done);
 		spin_lock_irq(&st->lock);
 		c = drbd_states_conn(st, conn->node_id);
 		queued = c >= 0 &&
@@ -858,10 +889,10 @@ static void drbd_in_sync_report_part(struct drbd_device *dev,
 	spin_unlock_irq(&st->lock);
 }
 
-/* Returns false if the flush fails. @stable: the disk is already flushed. */
+/* Returns false if the flush fails. @flushed: it has been done already. */
 static bool drbd_in_sync_report_range(struct drbd_device *dev,
 				      struct drbd_in_sync_note *note,
-				      bool *stable)
+				      bool *flushed)
 {
 	struct drbd_in_sync_range part;
 	u64 nodes;
@@ -874,12 +905,12 @@ static bool drbd_in_sync_report_range(struct drbd_device *dev,
 		if (!nodes)
 			continue;
 		/* Peers will clear bits, so our data must be durable. */
-		if (!*stable && drbd_disk_flushes(&dev->disk_conf) &&
+		if (!*flushed && drbd_disk_flushes(&dev->disk_conf) &&
 		    drbd_data_flush(dev->backing)) {
 			drbd_handle_resync_flush_error(dev);
 			return false;
 		}
-		*stable = true;
+		*flushed = true;
 		drbd_in_sync_report_part(dev, note, &part);
 		cond_resched();
 	}
@@ -892,7 +923,7 @@ void drbd_in_sync_work(struct work_struct *work)
 	struct drbd_device *dev =
 		container_of(work, struct drbd_device, in_sync_work.work);
 	struct drbd_in_sync_note *note, *next;
-	bool stable = false;
+	bool flushed = false;
 	bool disk, go;
 	LIST_HEAD(notes);
 
@@ -903,11 +934,50 @@ void drbd_in_sync_work(struct work_struct *work)
 	disk = drbd_get_ldev(dev);
 	go = disk;
 	list_for_each_entry_safe(note, next, &notes, entry) {
-		go = go && drbd_in_sync_report_range(dev, note, &stable);
+		go = go && drbd_in_sync_report_range(dev, note, &flushed);
 		kfree(note);
 	}
 	if (disk)
 		drbd_put_ldev(dev);
+}
+
+/*
+ * @from claims to be in sync with @pd. All it knows is that it has no bits for
+ * that node, whose link to it may be dead. So what this node has heard from @pd
+ * itself takes precedence.
+ */
+static bool drbd_in_sync_credible(struct drbd_peer_device *from,
+				  struct drbd_peer_device *pd)
+{
+	/* The sender may not know of our resync with that disk. */
+	if (pd->resync.copied_old_data &&
+	    pd->dev->synced & drbd_node_mask(pd->conn->node_id))
+		return false;
+
+	switch (drbd_pd_repl(pd)) {
+	case DRBD_R_OFF:
+	case DRBD_R_SYNC_SOURCE:
+	case DRBD_R_PAUSED_SYNC_S:
+		return true;
+	case DRBD_R_ESTABLISHED:
+		/*
+		 * Between UpToDate disks, a recheck decides. The sender may
+		 * have dropped its bits only because the UUIDs are equal.
+		 */
+		return !drbd_recheck_allowed(pd);
+	case DRBD_R_PAUSED_SYNC_T:
+		/*
+		 * We would never request these blocks. So the sender must be
+		 * the one that supplies them instead, from the same data.
+		 */
+		return drbd_pd_repl(from) == DRBD_R_SYNC_TARGET &&
+		       drbd_uuid_equal(from->uuids.current_uuid,
+				       pd->uuids.current_uuid) &&
+		       !pd->resync.crashed_source &&
+		       !(pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY);
+	default:
+		return false;
+	}
 }
 
 /*
@@ -927,16 +997,15 @@ int drbd_got_peers_in_sync(struct drbd_connection *conn, int volume,
 	const struct drbd_in_sync_range range = {
 		.sector = body->sector, .sectors = body->size >> SECTOR_SHIFT,
 	};
-	struct drbd_peer_device *pd;
+	struct drbd_peer_device *from, *pd;
 	const struct drbd_uuid_slot *slot;
-	const struct drbd_state_pd *from;
 	u32 slots = 0;
 	int node;
 
 	lockdep_assert_held(&conn->res->st.lock);
 
-	from = drbd_states_pd(&conn->res->st, conn->node_id, volume);
-	if (!dev || !from)
+	from = xa_load(&conn->peer_devices, volume);
+	if (!dev || !from || !drbd_pd_state(from))
 		return 0;
 	if (!drbd_rs_range_valid(body->sector, body->size,
 				 get_capacity(dev->disk))) {
@@ -947,33 +1016,26 @@ int drbd_got_peers_in_sync(struct drbd_connection *conn, int volume,
 	for (node = 0; node < DRBD_NODES; node++) {
 		slot = &dev->uuids.slots[node];
 		pd = drbd_device_peer(dev, node);
-		/* The sender may not know of our resync with that disk. */
-		if (pd && pd->conn != conn && pd->resync.copied_old_data &&
-		    dev->synced & drbd_node_mask(node))
-			continue;
-		/*
-		 * Between UpToDate disks, a recheck decides. The sender may
-		 * have dropped its bits only because the UUIDs are equal.
-		 */
-		if (pd && pd->conn != conn && drbd_recheck_allowed(pd))
-			continue;
-		/*
-		 * A source does not know of the bits that P_PEER_ACK has set
-		 * here, and may have told the sender that we are in sync.
-		 */
-		if (pd && drbd_repl_is_target(drbd_pd_repl(pd)) &&
-		    from->old.repl != DRBD_R_SYNC_TARGET)
+		if (pd && !drbd_in_sync_credible(from, pd))
 			continue;
 		if (node != conn->res->node_id &&
 		    body->mask & drbd_node_mask(node))
 			slots |= drbd_bm_slot_mask(slot->bitmap_index);
 	}
+	/*
+	 * The claim may be older than a write that a named node has missed.
+	 * Only the writer's own claims are ordered with its P_PEER_ACK. And
+	 * the sender knows nothing of what an online verify has found.
+	 */
+	scoped_guard(spinlock, &dev->bm_lock) {
+		slots &= ~drbd_bm_written_by_others(&dev->bm, conn->node_id);
+		slots &= ~dev->bm.verified;
+	}
 	/* If we have bits for the sender, its view is stale. */
 	if (drbd_oos_test_range(dev, conn->node_id, body->sector, body->size))
 		slots = 0;
-	pd = xa_load(&conn->peer_devices, volume);
 	if (drbd_oos_update(dev, 0, slots, body->sector, body->size).cleared ||
-	    (pd && pd->resync.was_source))
+	    from->resync.was_source)
 		drbd_in_sync_report(dev, conn->node_id, &range);
 	return 0;
 }

@@ -138,15 +138,15 @@ void drbd_resync_tick_budget(struct drbd_resync_plan *plan,
 }
 
 /*
- * Time from the start of this tick to the next one. A tick that requested only
- * @done of @number blocks is shortened in proportion, unless it was @cut_short
- * by failed requests.
+ * Milliseconds from the start of this tick to the next one. A tick that
+ * requested only @done of @budget blocks is shortened in proportion, unless it
+ * was @cut_short by failed requests.
  */
-u32 drbd_resync_next_tick(u32 tick, u32 done, u32 number, bool cut_short)
+u32 drbd_resync_next_tick(u32 done, u32 budget, bool cut_short)
 {
-	if (!done || done >= number || cut_short)
-		return tick;
-	return div_u64((u64)tick * done, number);
+	if (!done || done >= budget || cut_short)
+		return DRBD_RESYNC_TICK_MS;
+	return div_u64((u64)DRBD_RESYNC_TICK_MS * done, budget);
 }
 
 /*
@@ -193,24 +193,24 @@ int drbd_resync_early_tick(u32 answered, u32 elapsed, u32 hz, u32 rate,
  * coarser bitmap would never clear a bit and the resync would restart forever.
  */
 
-/* Largest naturally aligned request at @step, both in units of 1 << @shift */
-u32 drbd_resync_align_limit(u64 step, unsigned int shift)
+/* Largest naturally aligned request at @pos, both in units of 1 << @shift */
+u32 drbd_resync_align_limit(u64 pos, unsigned int shift)
 {
 	u32 most = 1U << (DRBD_RESYNC_MAX_SHIFT - shift);
-	u32 within = step & (most - 1);
+	u32 within = pos & (most - 1);
 
 	return within ? within & -within : most;
 }
 
-/* Round @steps (below 2^62) to the nearest power of two; ties round up. */
-u64 drbd_resync_round_budget(u64 steps)
+/* Round @units (below 2^62) to the nearest power of two; ties round up. */
+u64 drbd_resync_round_budget(u64 units)
 {
 	u64 below;
 
-	if (!steps)
+	if (!units)
 		return 0;
-	below = 1ULL << (fls64(steps) - 1);
-	return (steps - below) * 2 >= below ? below * 2 : below;
+	below = 1ULL << (fls64(units) - 1);
+	return (units - below) * 2 >= below ? below * 2 : below;
 }
 
 /*
@@ -239,28 +239,23 @@ static u64 scan_nr_bits(const struct drbd_resync_scan *scan)
 	return (scan->capacity + BIT_ULL(shift) - 1) >> shift;
 }
 
-static unsigned int scan_step_shift(const struct drbd_resync_scan *scan)
+static unsigned int scan_unit_shift(const struct drbd_resync_scan *scan)
 {
 	return max(scan->own_shift, scan->peer_shift);
 }
 
 /* Local bitmap blocks per request unit */
-static u32 blocks_per_step(const struct drbd_resync_scan *scan)
+static u32 blocks_per_unit(const struct drbd_resync_scan *scan)
 {
-	return 1U << (scan_step_shift(scan) - scan->own_shift);
-}
-
-static u32 granularity_blocks(const struct drbd_resync_scan *scan)
-{
-	return scan->discard_granularity >> scan->own_shift;
+	return 1U << (scan_unit_shift(scan) - scan->own_shift);
 }
 
 /* Number of units from @bit on that form one request */
 static u32 resync_request_units(const struct drbd_resync_scan *scan, u64 bit,
 				u64 budget)
 {
-	unsigned int shift = scan_step_shift(scan);
-	u32 k = blocks_per_step(scan);
+	unsigned int shift = scan_unit_shift(scan);
+	u32 k = blocks_per_unit(scan);
 	u64 from, next, end;
 	u32 limit;
 
@@ -302,7 +297,7 @@ bool drbd_resync_next_range(struct drbd_resync_scan *scan,
 		scan->cursor = bits;
 		return false;
 	}
-	bit = round_down(bit, (u64)blocks_per_step(scan));
+	bit = round_down(bit, (u64)blocks_per_unit(scan));
 	scan->cursor = bit;
 	if (throttled)
 		return false;
@@ -311,8 +306,10 @@ bool drbd_resync_next_range(struct drbd_resync_scan *scan,
 		return false;
 
 	/* A discard granule is requested whole, even beyond the budget. */
-	blocks = max_t(u32, tick->left, granularity_blocks(scan));
-	blocks = resync_request_units(scan, bit, blocks) * blocks_per_step(scan);
+	blocks = max_t(u32, tick->left,
+		       scan->discard_granularity >> scan->own_shift);
+	blocks = resync_request_units(scan, bit, blocks) *
+		 blocks_per_unit(scan);
 	range->bit = bit;
 	range->sector = bit << shift;
 	range->size = min((u64)blocks << shift,
@@ -407,18 +404,22 @@ bool drbd_resync_may_run(const struct drbd_order_device *devices, u32 nr,
 	return true;
 }
 
-static u32 resync_set_dependency(struct drbd_order_device *device, bool set)
+/* Set or clear the pause @reason of @device; returns the flags changed. */
+static u32 resync_set_pause(struct drbd_order_device *device, u8 reason,
+			    bool set)
 {
 	u32 changed = 0;
 	u32 i;
 
 	for (i = 0; i < device->nr_peers; i++) {
 		struct drbd_order_peer *peer = &device->peers[i];
+		bool applies = reason == DRBD_PAUSE_PARALLEL ?
+			       drbd_repl_is_sync(peer->repl) :
+			       peer->repl != DRBD_R_OFF;
 
-		if (!!(peer->pause & DRBD_PAUSE_DEPENDENCY) == set ||
-		    (set && peer->repl == DRBD_R_OFF))
+		if (!!(peer->pause & reason) == set || (set && !applies))
 			continue;
-		peer->pause ^= DRBD_PAUSE_DEPENDENCY;
+		peer->pause ^= reason;
 		changed++;
 	}
 	return changed;
@@ -438,17 +439,25 @@ u32 drbd_resync_after_apply(struct drbd_order_device *devices, u32 nr,
 
 	do {
 		before = changed;
-		for (i = 0; i < nr; i++)
-			if (drbd_resync_may_run(devices, nr, i) != set)
-				changed += resync_set_dependency(&devices[i],
-								 set);
+		for (i = 0; i < nr; i++) {
+			if (drbd_resync_may_run(devices, nr, i) == set)
+				continue;
+			changed += resync_set_pause(&devices[i],
+						    DRBD_PAUSE_DEPENDENCY, set);
+		}
 	} while (changed != before);
 	return changed;
 }
 
-static bool repl_is_paused(enum drbd_repl repl)
+/*
+ * Is the resync with @peer paused, but only by its flags? An Inconsistent
+ * source waits for its own resync, and must leave its turn to others.
+ */
+static bool resync_paused_by_flags(const struct drbd_order_device *device,
+				   const struct drbd_order_peer *peer)
 {
-	return repl == DRBD_R_PAUSED_SYNC_S || repl == DRBD_R_PAUSED_SYNC_T;
+	return peer->repl == DRBD_R_PAUSED_SYNC_T ||
+	       (peer->repl == DRBD_R_PAUSED_SYNC_S && !device->inconsistent);
 }
 
 /* Will it be resyncing once the state reflects the flags? */
@@ -460,7 +469,7 @@ static bool resync_counts_as_running(const struct drbd_order_device *device)
 		const struct drbd_order_peer *peer = &device->peers[i];
 
 		if (drbd_repl_is_verify(peer->repl) ||
-		    (repl_is_paused(peer->repl) && !peer->pause))
+		    (resync_paused_by_flags(device, peer) && !peer->pause))
 			return true;
 		if ((peer->repl == DRBD_R_SYNC_SOURCE ||
 		     peer->repl == DRBD_R_SYNC_TARGET) &&
@@ -475,7 +484,7 @@ static bool resync_waits_for_limit(const struct drbd_order_device *device)
 	u32 i;
 
 	for (i = 0; i < device->nr_peers; i++)
-		if (repl_is_paused(device->peers[i].repl) &&
+		if (resync_paused_by_flags(device, &device->peers[i]) &&
 		    device->peers[i].pause == DRBD_PAUSE_PARALLEL)
 			return true;
 	return false;
@@ -511,35 +520,6 @@ bool drbd_resync_admit(const struct drbd_order_device *devices, u32 nr,
 {
 	return !limit || resync_counts_as_running(&devices[device]) ||
 	       resync_count_running(devices, nr) < limit;
-}
-
-static u32 resync_unpause_parallel(struct drbd_order_device *device)
-{
-	u32 changed = 0;
-	u32 i;
-
-	for (i = 0; i < device->nr_peers; i++) {
-		changed += !!(device->peers[i].pause & DRBD_PAUSE_PARALLEL);
-		device->peers[i].pause &= ~DRBD_PAUSE_PARALLEL;
-	}
-	return changed;
-}
-
-static u32 resync_pause_parallel(struct drbd_order_device *device)
-{
-	u32 changed = 0;
-	u32 i;
-
-	for (i = 0; i < device->nr_peers; i++) {
-		struct drbd_order_peer *peer = &device->peers[i];
-
-		if (!drbd_repl_is_sync(peer->repl) ||
-		    peer->pause & DRBD_PAUSE_PARALLEL)
-			continue;
-		peer->pause |= DRBD_PAUSE_PARALLEL;
-		changed++;
-	}
-	return changed;
 }
 
 static bool resource_resyncs(const struct drbd_order_device *devices, u32 nr,
@@ -586,16 +566,19 @@ u32 drbd_resync_parallel(struct drbd_order_device *devices, u32 nr, u32 limit)
 		if (!resync_counts_as_running(&devices[i]) ||
 		    device_has_repl(&devices[i], drbd_repl_is_verify))
 			continue;
-		changed += resync_pause_parallel(&devices[i]);
+		changed += resync_set_pause(&devices[i], DRBD_PAUSE_PARALLEL,
+					    true);
 		taken--;
 	}
 	for (i = 0; i < nr; i++)
 		if (!limit || resync_counts_as_running(&devices[i]) ||
 		    !device_has_repl(&devices[i], drbd_repl_is_sync))
-			changed += resync_unpause_parallel(&devices[i]);
+			changed += resync_set_pause(&devices[i],
+						    DRBD_PAUSE_PARALLEL, false);
 	while (limit && taken < limit &&
 	       (i = resync_next_waiting(devices, nr)) < nr) {
-		changed += resync_unpause_parallel(&devices[i]);
+		changed += resync_set_pause(&devices[i], DRBD_PAUSE_PARALLEL,
+					    false);
 		taken++;
 	}
 	return changed;

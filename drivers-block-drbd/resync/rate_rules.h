@@ -44,7 +44,7 @@ void drbd_resync_tick_budget(struct drbd_resync_plan *plan,
 			     const struct drbd_peer_device_conf *conf,
 			     const struct drbd_resync_input *input,
 			     struct drbd_resync_budget *budget);
-u32 drbd_resync_next_tick(u32 tick, u32 done, u32 number, bool cut_short);
+u32 drbd_resync_next_tick(u32 done, u32 budget, bool cut_short);
 int drbd_resync_early_tick(u32 answered, u32 elapsed, u32 hz, u32 rate,
 			   u32 max_kib);
 
@@ -71,8 +71,8 @@ struct drbd_resync_range {
 	bool thin;	/* the peer may reply that the range is deallocated */
 };
 
-u32 drbd_resync_align_limit(u64 step, unsigned int shift);
-u64 drbd_resync_round_budget(u64 steps);
+u32 drbd_resync_align_limit(u64 pos, unsigned int shift);
+u64 drbd_resync_round_budget(u64 units);
 u32 drbd_resync_discard_granularity(u32 configured, u32 granularity,
 				    u64 max_discard);
 bool drbd_resync_next_range(struct drbd_resync_scan *scan,
@@ -106,6 +106,7 @@ struct drbd_order_device {
 	s32 minor;
 	s32 after; /* option resync-after, a minor number or DRBD_NO_MINOR */
 	bool has_disk;			/* it has a local disk */
+	bool inconsistent;		/* that disk is Inconsistent */
 	unsigned long resource; /* any number that identifies its resource */
 	struct drbd_order_peer *peers;	/* its peer devices */
 	u32 nr_peers;

@@ -176,8 +176,9 @@ static void drbd_resync_check_drained(struct drbd_peer_device *pd)
 }
 
 /*
- * A claim to newer data must not overtake the P_STATE that makes us UpToDate.
- * The disk states would overrule it, and three nodes could resync in a cycle.
+ * Call before sending UUIDs with DRBD_UUID_FLAG_GOT_STABLE. If they claim newer
+ * data, they must not overtake the P_STATE that makes us UpToDate: the disk
+ * states would overrule the claim, and three nodes could resync in a cycle.
  */
 void drbd_prepare_got_stable(struct drbd_peer_device *pd)
 {
@@ -274,6 +275,7 @@ static void drbd_resync_work(struct work_struct *work)
 		drbd_resync_compare_uuids(pd);
 	drbd_resync_check_drained(pd);
 	drbd_rs_release_delayed(pd);
+	drbd_rs_expire_parked(pd);
 	spin_lock_irq(&st->lock);
 	target = drbd_resync_repl(pd) == DRBD_R_SYNC_TARGET;
 	due = time_after_eq(jiffies, r->tick_due);
@@ -313,7 +315,7 @@ static void drbd_resync_cancel_requests(struct drbd_peer_device *pd)
 	list_splice_init(&r->targets, &todo);
 	while ((rs = list_first_entry_or_null(&todo, struct drbd_rs, entry))) {
 		list_move_tail(&rs->entry, &r->targets);
-		if (!rs->over)
+		if (!rs->finished)
 			drbd_target_event(rs, DRBD_RS_LOST);
 	}
 	list_splice_init(&r->sources, &todo);
@@ -428,6 +430,23 @@ drbd_effect_peer_device(struct drbd_resource *res, const struct drbd_effect *e)
 	return conn ? xa_load(&conn->peer_devices, e->volume) : NULL;
 }
 
+/* First protocol version with checksum-based resync */
+#define PROTO_CSUMS	89
+
+static bool drbd_use_csums(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	const struct drbd_net_conf *conf = &pd->conn->conf;
+	const struct drbd_state_pd *sp = drbd_pd_state(pd);
+	int d = drbd_states_dev(st, pd->dev->volume);
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	return pd->conn->link.version >= PROTO_CSUMS && conf->csums_alg[0] &&
+	       (!conf->csums_after_crash_only ||
+		st->s.dev[d].old.crashed_primary || sp->old.reconcile_running);
+}
+
 /* Initialize a new resync, whether it starts running or paused. */
 static void drbd_resync_init_run(struct drbd_peer_device *pd)
 {
@@ -438,6 +457,7 @@ static void drbd_resync_init_run(struct drbd_peer_device *pd)
 	r->restart = true;
 	r->last_weight = bits;
 	r->same = 0;
+	r->csums = drbd_use_csums(pd);
 	r->stop = false;
 	r->unsuccessful = false;
 	r->unstable = false;
@@ -465,12 +485,15 @@ static void drbd_resync_resumed(struct drbd_peer_device *pd)
 	r->stop = false;
 	r->tick_due = jiffies;
 	drbd_progress_resume(&r->progress, bits, drbd_resync_now_ms());
+	/* A full resync pauses the other sources without starting them. */
+	if (drbd_pd_state(pd)->new.repl == DRBD_R_SYNC_TARGET)
+		drbd_resync_stop_being_source(pd);
 }
 
-/* In a ring of connections, passing on the same writes would never end. */
+/* Limit on resyncs that pass on the same writes; a ring would never stop. */
 #define MAX_RELAYS	3
 
-/* Note the other peers that will need a resync from us after this one. */
+/* Add to dev->synced the peers that need a resync from us after this one. */
 static void drbd_resync_inherit_owed(struct drbd_peer_device *pd)
 {
 	struct drbd_device *dev = pd->dev;
@@ -490,7 +513,7 @@ static void drbd_resync_inherit_owed(struct drbd_peer_device *pd)
 	if (sp->old.repl == DRBD_R_OFF || role == DRBD_ROLE_PRIMARY ||
 	    !drbd_uuid_equal(dev->uuids.current_uuid, pd->uuids.current_uuid))
 		dev->relays = 0;
-	/* Writes of a Primary without quorum did not start a generation. */
+	/* A Primary without quorum has written without a new current UUID. */
 	if (role == DRBD_ROLE_PRIMARY && st->s.quorum_on && !pd->state.quorum)
 		dev->synced |= ~drbd_node_mask(node);
 	if (dev->relays < MAX_RELAYS &&
@@ -654,7 +677,9 @@ void drbd_resync_change_sent(struct drbd_resource *res,
 
 	for (c = 0; c < snap->nconn; c++) {
 		conn = drbd_connection_find(res, snap->conn[c].node_id);
-		for (d = 0; conn && d < snap->ndev; d++) {
+		if (!conn)
+			continue;
+		for (d = 0; d < snap->ndev; d++) {
 			const struct drbd_state_pd *sp =
 				drbd_state_pd(snap, d, c);
 
@@ -666,13 +691,12 @@ void drbd_resync_change_sent(struct drbd_resource *res,
 			drbd_resync_state_sent(pd, sp->new.repl);
 			drbd_peer_device_put(pd);
 		}
-		if (conn)
-			drbd_connection_put(conn);
+		drbd_connection_put(conn);
 	}
 }
 
 /* Both disks are UpToDate and Established: deal with leftover bits. */
-void drbd_resync_both_up_to_date(struct drbd_device *dev, int node)
+void drbd_resync_both_up_to_date(struct drbd_device *dev, int node, bool anew)
 {
 	struct drbd_peer_device *pd = drbd_device_peer(dev, node);
 	const struct drbd_uuid_slot *slot = &dev->uuids.slots[node];
@@ -681,7 +705,10 @@ void drbd_resync_both_up_to_date(struct drbd_device *dev, int node)
 	lockdep_assert_held(&dev->res->st.lock);
 	if (!pd)
 		return;
-	drbd_recheck_restart(pd);
+	if (anew)
+		drbd_recheck_restart(pd);
+	else
+		drbd_recheck_continue(pd);
 	if (pd->unreconciled)
 		todo |= DRBD_RESYNC_COMPARE;
 	pd->unreconciled = false;

@@ -14,15 +14,7 @@
 #include "../state/connection.h"
 #include "resync_rules.h"
 
-struct bio;
-struct drbd_connection;
-struct drbd_device;
-struct drbd_packet;
-struct drbd_peer_device;
 struct drbd_peer_device_state;
-struct drbd_resource;
-struct drbd_rs;
-struct drbd_states;
 struct drbd_uuid_env;
 
 /*
@@ -36,14 +28,14 @@ struct drbd_uuid_env;
 
 /* Pending tasks of the resync work, in &drbd_resync.todo */
 #define DRBD_RESYNC_SEND_BITMAP	 BIT(0)	/* source: send the bitmap */
-#define DRBD_RESYNC_REPLY_BITMAP BIT(1)	/* target: write, send, start */
-#define DRBD_RESYNC_FULL_TARGET	 BIT(2)	/* fill all slots, start */
-#define DRBD_RESYNC_FULL_SOURCE	 BIT(3)	/* fill peer's slot, start */
+#define DRBD_RESYNC_REPLY_BITMAP BIT(1)	/* target: send the bitmap, start */
+#define DRBD_RESYNC_FULL_TARGET	 BIT(2)	/* set bits for all peers, start */
+#define DRBD_RESYNC_FULL_SOURCE	 BIT(3)	/* set bits for the peer, start */
 #define DRBD_RESYNC_START	 BIT(4)	/* start as start_target says */
 #define DRBD_RESYNC_VERIFIED	 BIT(5)	/* report the verify result */
 #define DRBD_RESYNC_COMPARE	 BIT(6)	/* see drbd_state_compared_peers() */
-#define DRBD_RESYNC_OBSOLETE	 BIT(7)	/* clear an obsolete slot */
-#define DRBD_RESYNC_SEND_UUIDS	 BIT(8)	/* on behalf of the receiver */
+#define DRBD_RESYNC_OBSOLETE	 BIT(7)	/* see drbd_uuid_obsolete() */
+#define DRBD_RESYNC_SEND_UUIDS	 BIT(8)	/* where the receiver must not */
 
 /* resync.c */
 int drbd_resync_module_init(void);
@@ -58,7 +50,7 @@ void drbd_resync_effect_deferred(struct drbd_peer_device *pd,
 void drbd_resync_change_sent(struct drbd_resource *res,
 			     const struct drbd_state_vector *snap);
 void drbd_prepare_got_stable(struct drbd_peer_device *pd);
-void drbd_resync_both_up_to_date(struct drbd_device *dev, int node);
+void drbd_resync_both_up_to_date(struct drbd_device *dev, int node, bool anew);
 void drbd_resync_identify_target(struct drbd_peer_device *pd);
 bool drbd_resync_negotiate_replication(struct drbd_peer_device *pd);
 void drbd_resync_progress(struct drbd_peer_device *pd, u64 left);
@@ -83,7 +75,9 @@ bool drbd_bitmap_give_up(struct drbd_peer_device *pd);
 bool drbd_resync_request_yield(struct drbd_peer_device *pd);
 int drbd_receive_bitmap(struct drbd_connection *conn,
 			struct drbd_peer_device *pd, struct drbd_packet *p);
+void drbd_resync_fill_bitmap(struct drbd_device *dev, int node);
 void drbd_resync_set_all_bits(struct drbd_peer_device *pd, bool target);
+void drbd_resync_stop_being_source(struct drbd_peer_device *pd);
 void drbd_resync_begin(struct drbd_peer_device *pd);
 void drbd_resync_start_target(struct drbd_peer_device *pd);
 bool drbd_resync_check_grow_source(struct drbd_peer_device *pd);
@@ -130,8 +124,6 @@ int drbd_got_sync_uuid(struct drbd_connection *conn,
 int drbd_resync_reported_84(struct drbd_peer_device *pd);
 void drbd_resync_poll_84(struct drbd_peer_device *pd);
 
-/* Resync and verify requests */
-
 /**
  * struct drbd_rs - a resync or verify request
  * @r: request state; resync only
@@ -139,14 +131,15 @@ void drbd_resync_poll_84(struct drbd_peer_device *pd);
  * @entry: entry in a list of &struct drbd_resync
  * @parked: entry in &drbd_resource.parked while waiting for a dagtag, or in
  *   &drbd_resync.delayed while throttled; else empty
- * @starved: entry in &drbd_resync.starved
+ * @parked_until: when to give up waiting for the dagtag, in jiffies
+ * @starved: entry in &drbd_resync.starved while waiting for max-buffers
  * @pages: its share of &drbd_resync.pages
  * @unwritten: its share of &drbd_resync.unwritten
  * @iv: its interval, which also holds the sectors and the block_id
  * @job: sends a packet
  * @work: runs @run in process context
  * @run: see drbd_rs_work()
- * @then: see drbd_rs_read()
+ * @read_done: see drbd_rs_read()
  * @bio: payload, or NULL
  * @bytes: size
  * @number: type of the packet that @job sends
@@ -161,10 +154,10 @@ void drbd_resync_poll_84(struct drbd_peer_device *pd);
  * @equal: source: @digest matches our data
  * @result: verify: the result to send
  * @refs: references held by the list, @job, @work and the disk
- * @counted: our own request, counted in &drbd_resync.in_flight
+ * @in_flight: our own request, counted in &drbd_resync.in_flight
  * @pending: counted in &drbd_resync.pending
- * @over: target, verify: finished, but an earlier request may not be
- * @own: verify: we do the comparison
+ * @finished: target, verify: stays on its list until earlier requests finish
+ * @compares: verify: this node is VerifyS, and compares the digests
  * @failed: the read of drbd_rs_read() failed
  * @stale: belongs to a verify that has ended
  *
@@ -175,6 +168,7 @@ struct drbd_rs {
 	struct drbd_peer_device *pd;
 	struct list_head entry;
 	struct list_head parked;
+	unsigned long parked_until;
 	struct list_head starved;
 	u32 pages;
 	u32 unwritten;
@@ -182,7 +176,7 @@ struct drbd_rs {
 	struct drbd_send_work job;
 	struct work_struct work;
 	void (*run)(struct drbd_rs *rs);
-	void (*then)(struct drbd_rs *rs);
+	void (*read_done)(struct drbd_rs *rs);
 	struct bio *bio;
 	u32 bytes;
 	u16 number;
@@ -197,10 +191,10 @@ struct drbd_rs {
 	bool equal;
 	u8 result;
 	unsigned int refs;
-	bool counted;
+	bool in_flight;
 	bool pending;
-	bool over;
-	bool own;
+	bool finished;
+	bool compares;
 	bool failed;
 	bool stale;
 };
@@ -230,7 +224,7 @@ bool drbd_rs_queue_send(struct drbd_rs *rs,
 int drbd_rs_unexpected_reply(struct drbd_peer_device *pd, const char *packet,
 			     u64 sector);
 u64 drbd_rs_count_oos_bits(struct drbd_rs *rs);
-void drbd_rs_read(struct drbd_rs *rs, void (*then)(struct drbd_rs *rs));
+void drbd_rs_read(struct drbd_rs *rs, void (*done)(struct drbd_rs *rs));
 bool drbd_rs_submit(struct drbd_rs *rs, blk_opf_t opf, bio_end_io_t *done);
 bool drbd_rs_throttled(struct drbd_peer_device *pd);
 bool drbd_rs_check_throttle(struct drbd_peer_device *pd);
@@ -244,6 +238,7 @@ bool drbd_rs_dagtag_waits(const struct drbd_rs *rs);
 
 /* target.c */
 void drbd_resync_target_tick(struct drbd_peer_device *pd);
+u8 drbd_peer_bm_shift(const struct drbd_peer_device *pd);
 u32 drbd_resync_controller_step(struct drbd_peer_device *pd);
 void drbd_rs_schedule(struct drbd_peer_device *pd, unsigned int ms);
 void drbd_rs_schedule_if_idle(struct drbd_peer_device *pd);
@@ -271,10 +266,11 @@ int drbd_rs_got_request(struct drbd_connection *conn,
 int drbd_rs_got_ack(struct drbd_peer_device *pd, enum drbd_rs_event event,
 		    const struct drbd_wire_block *b);
 void drbd_resync_dagtag(struct drbd_resource *res, int node);
+void drbd_rs_park(struct drbd_rs *rs);
+void drbd_rs_expire_parked(struct drbd_peer_device *pd);
 void drbd_rs_unpark(struct drbd_resource *res, int node, bool lost);
 
-/* Online verify of a volume against a peer */
-
+/* verify.c */
 void drbd_ov_begin(struct drbd_peer_device *pd, bool source, u64 start);
 void drbd_ov_end(struct drbd_peer_device *pd);
 void drbd_ov_lost(struct drbd_peer_device *pd);
@@ -292,7 +288,9 @@ int drbd_ov_result(struct drbd_peer_device *pd,
 bool drbd_ov_cancelled(struct drbd_peer_device *pd,
 		       const struct drbd_wire_block *b);
 void drbd_recheck_restart(struct drbd_peer_device *pd);
+void drbd_recheck_continue(struct drbd_peer_device *pd);
 bool drbd_recheck_allowed(struct drbd_peer_device *pd);
+void drbd_report_bits_cleared(struct drbd_peer_device *pd);
 bool drbd_probe_source(struct drbd_peer_device *pd);
 void drbd_recheck_work(struct drbd_peer_device *pd);
 void drbd_recheck_end_request(struct drbd_peer_device *pd);

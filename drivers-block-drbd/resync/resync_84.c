@@ -29,6 +29,9 @@ void drbd_sync_uuid_create(struct drbd_peer_device *pd)
 {
 	struct drbd_device *dev = pd->dev;
 
+	/* After an initial invalidate, there is no generation to pass on. */
+	if (drbd_uuid_unset(READ_ONCE(dev->uuids.current_uuid)))
+		drbd_volume_new_uuid(dev, true);
 	/* P_UUIDS with a new current UUID has to reach the target first. */
 	guard(mutex)(&dev->generation);
 	scoped_guard(spinlock_irq, &dev->res->st.lock) {
@@ -109,7 +112,7 @@ void drbd_sync_uuid_await(struct drbd_peer_device *pd)
 	drbd_change_end(&chg);
 }
 
-/* Whether the resync work is still on its way to WFSyncUUID */
+/* Is the resync work about to enter WFSyncUUID? */
 static bool drbd_sync_uuid_early(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
@@ -126,6 +129,7 @@ static bool drbd_sync_uuid_early(struct drbd_peer_device *pd)
 		r->start_target);
 }
 
+/* Returns 1 if @uuid was adopted, 0 if it is to be ignored, or -EPROTO. */
 static noinline_for_stack int drbd_sync_uuid_adopt(struct drbd_peer_device *pd,
 						   u64 uuid)
 {
@@ -208,6 +212,8 @@ int drbd_resync_reported_84(struct drbd_peer_device *pd)
 	wait_event_timeout(st->wait, !READ_ONCE(r->requests),
 			   msecs_to_jiffies(ms));
 	scoped_guard(spinlock_irq, &st->lock) {
+		/* The target clears the bits of a write when it acks it. */
+		drbd_req_clear_in_sync(pd);
 		left = drbd_volume_out_of_sync(pd->dev, pd->conn->node_id);
 		total = r->progress.total;
 		failed = r->progress.failed;

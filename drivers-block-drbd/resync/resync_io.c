@@ -406,7 +406,7 @@ void drbd_rs_want_dagtag(struct drbd_rs *rs, const struct drbd_wire_block *b)
 	rs->dagtag = b->dagtag;
 }
 
-/* Hand the caller's reference on to @rs->then. */
+/* Hand the caller's reference on to @rs->read_done. */
 static void drbd_rs_read_complete(struct drbd_rs *rs, bool failed)
 {
 	struct drbd_states *st = &rs->pd->dev->res->st;
@@ -414,7 +414,7 @@ static void drbd_rs_read_complete(struct drbd_rs *rs, bool failed)
 
 	spin_lock_irqsave(&st->lock, irq);
 	rs->failed = failed;
-	drbd_rs_work(rs, rs->then);
+	drbd_rs_work(rs, rs->read_done);
 	drbd_rs_put(rs);
 	spin_unlock_irqrestore(&st->lock, irq);
 }
@@ -443,13 +443,13 @@ static void drbd_rs_read_submit(struct drbd_rs *rs)
 }
 
 /*
- * Read the block of @rs, under the state lock. @then is called from a workqueue
+ * Read the block of @rs, under the state lock. @done is called from a workqueue
  * with @rs->bio or @rs->failed set. It must free the bio, call
  * drbd_rs_put_pages() and drop a reference.
  */
-void drbd_rs_read(struct drbd_rs *rs, void (*then)(struct drbd_rs *rs))
+void drbd_rs_read(struct drbd_rs *rs, void (*done)(struct drbd_rs *rs))
 {
-	rs->then = then;
+	rs->read_done = done;
 	drbd_rs_get_pages(rs, drbd_rs_read_submit);
 }
 
@@ -477,7 +477,7 @@ u64 drbd_rs_writers(struct drbd_rs *rs)
 
 	if (dev->res->st.s.old.role != DRBD_ROLE_PRIMARY)
 		return 0;
-	nodes = drbd_peer_writes_in_range(dev, rs->iv.first, rs->bytes, false) &
+	nodes = drbd_peer_writes_in_range(dev, rs->iv.first, rs->bytes) &
 		~drbd_node_mask(rs->pd->conn->node_id);
 	while (nodes &&
 	       (iv = drbd_interval_next(dev, rs->iv.first, rs->bytes, iv))) {

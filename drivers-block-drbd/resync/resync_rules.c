@@ -201,7 +201,7 @@ static int rs_source_next_wait(struct drbd_rs_request *req,
 }
 
 /* The target of a full resync may pick a source that stays Established. */
-static bool resync_runs(const struct drbd_rs_source *source)
+static bool rs_source_in_resync(const struct drbd_rs_source *source)
 {
 	return drbd_repl_is_source(source->repl) ||
 	       source->repl == DRBD_R_AHEAD ||
@@ -228,7 +228,7 @@ int drbd_rs_source_accept(struct drbd_rs_request *req,
 	if (source->repl == DRBD_R_AHEAD &&
 	    source->protocol >= DRBD_PROTO_CANCEL_AHEAD)
 		return rs_req_finish(req, DRBD_RS_SEND_AHEAD);
-	if (!resync_runs(source) || source->full)
+	if (!rs_source_in_resync(source) || source->full)
 		return rs_req_finish(req, DRBD_RS_SEND_CANCEL);
 	if (source->throttled)
 		return rs_req_set_state(req, DRBD_RS_NEW, DRBD_RS_DELAY);
@@ -427,12 +427,7 @@ void drbd_flush_lost(struct drbd_flush *flush, int node, bool disconnected)
 
 bool drbd_flush_pending(const struct drbd_flush *flush)
 {
-	int i;
-
-	for (i = 0; i < DRBD_NODES; i++)
-		if (flush->pending[i])
-			return true;
-	return false;
+	return memchr_inv(flush->pending, 0, sizeof(flush->pending));
 }
 
 static void resync_finish_target(const struct drbd_resync_finish_input *in,
@@ -711,9 +706,10 @@ void drbd_verify_start_source(struct drbd_verify *v, u64 stop,
 		v->stop = stop;
 }
 
-/* Returns false when done. The @first request is made even beyond the stop. */
-bool drbd_verify_next(struct drbd_verify *v, bool first, u64 *sector, u32 *size)
+/* Returns false when done. The first request is made even beyond the stop. */
+bool drbd_verify_next(struct drbd_verify *v, u64 *sector, u32 *size)
 {
+	bool first = v->position == v->start;
 	u64 sectors;
 
 	if (v->position >= v->capacity || (!first && v->position >= v->stop))

@@ -78,7 +78,7 @@ enum drbd_rs_event {
 	DRBD_RS_WRITE_OK,	/* target: it was written */
 	DRBD_RS_WRITE_FAILED,	/* target: writing failed */
 	DRBD_RS_SEND_DONE,	/* source: the send call has returned */
-	/* source: the node whose dagtag it waits for disconnected */
+	/* source: the node of its dagtag disconnected, or the wait timed out */
 	DRBD_RS_DAGTAG_LOST,
 	DRBD_RS_LOST,		/* the connection is lost */
 };
@@ -172,7 +172,7 @@ enum drbd_resync_pass_end {
 #define DRBD_FINISH_CLEAR_SLOT	BIT(2)	/* source: retire bitmap UUID */
 #define DRBD_FINISH_CRASHED	BIT(3)	/* target: set crashed_primary */
 #define DRBD_FINISH_END_PAUSED	BIT(4)	/* target: end paused resyncs */
-#define DRBD_FINISH_INHERIT	BIT(5)	/* target: set crash_owed */
+#define DRBD_FINISH_INHERIT	BIT(5)	/* target: source had crashed */
 
 /* Input of drbd_resync_finish() */
 struct drbd_resync_finish_input {
@@ -182,7 +182,7 @@ struct drbd_resync_finish_input {
 	/* the peer's disk state; on the source, as just reported */
 	enum drbd_disk peer_disk;
 	u64 failed;		/* blocks that failed */
-	bool stable;		/* target: it has a complete generation */
+	bool stable;		/* target: it has missed no writes */
 	bool source_crashed;	/* target: the source was a crashed Primary */
 	bool has_uuids;		/* target: the source's UUIDs were received */
 	unsigned int protocol;
@@ -277,8 +277,7 @@ void drbd_verify_start(struct drbd_verify *v, u64 capacity, unsigned int shift,
 		       u64 start);
 void drbd_verify_start_source(struct drbd_verify *v, u64 stop,
 			      unsigned int protocol);
-bool drbd_verify_next(struct drbd_verify *v, bool first, u64 *sector,
-		      u32 *size);
+bool drbd_verify_next(struct drbd_verify *v, u64 *sector, u32 *size);
 bool drbd_verify_result(struct drbd_verify *v, u64 sector, u32 size,
 			enum drbd_verify_result result,
 			struct drbd_verify_report *report);

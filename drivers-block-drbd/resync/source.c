@@ -197,7 +197,7 @@ static void drbd_rs_source_delay(struct drbd_rs *rs)
 
 	if (list_empty(&r->delayed)) {
 		r->delayed_due = jiffies;
-		/* Otherwise it only waits for drbd_resync_change_sent(). */
+		/* No extra delay if it waits for our P_STATE to be sent. */
 		if (r->announced == DRBD_R_SYNC_SOURCE)
 			r->delayed_due += msecs_to_jiffies(DRBD_RESYNC_TICK_MS);
 	}
@@ -298,7 +298,7 @@ static void drbd_rs_source_run_actions(struct drbd_rs *rs, int actions)
 	if (actions & DRBD_RS_SEND_SAME)
 		drbd_rs_ack(rs, DRBD_P_RS_IS_IN_SYNC);
 	if (actions & DRBD_RS_PARK && list_empty(&rs->parked))
-		list_add_tail(&rs->parked, &rs->pd->dev->res->parked);
+		drbd_rs_park(rs);
 	if (actions & DRBD_RS_LOCK)
 		drbd_rs_source_lock(rs);
 	else if (actions & DRBD_RS_READ)
@@ -385,6 +385,42 @@ static void drbd_rs_dagtag_reached(struct drbd_rs *rs, bool lost)
 	else
 		drbd_source_event(rs,
 				  lost ? DRBD_RS_DAGTAG_LOST : DRBD_RS_FREE);
+}
+
+/*
+ * Wait for the dagtag of @rs, but not for ever: its node may have restarted,
+ * and count from a lower value. A peer notices that after about ping-int.
+ */
+void drbd_rs_park(struct drbd_rs *rs)
+{
+	unsigned int ms = READ_ONCE(rs->pd->conn->conf.ping_int) * MSEC_PER_SEC;
+
+	rs->parked_until = jiffies + msecs_to_jiffies(ms);
+	list_add_tail(&rs->parked, &rs->pd->dev->res->parked);
+	drbd_resync_kick(rs->pd, ms);
+}
+
+/* Cancel requests that were parked for too long. Runs in the resync work. */
+void drbd_rs_expire_parked(struct drbd_peer_device *pd)
+{
+	struct drbd_resource *res = pd->dev->res;
+	struct drbd_rs *rs, *next;
+	LIST_HEAD(due);
+
+	guard(spinlock_irq)(&res->st.lock);
+	list_for_each_entry_safe(rs, next, &res->parked, parked) {
+		long left = rs->parked_until - jiffies;
+
+		if (rs->pd != pd)
+			continue;
+		if (left > 0) {
+			drbd_resync_kick(pd, jiffies_to_msecs(left));
+			break;
+		}
+		list_move_tail(&rs->parked, &due);
+	}
+	while ((rs = list_first_entry_or_null(&due, struct drbd_rs, parked)))
+		drbd_rs_dagtag_reached(rs, true);
 }
 
 /* Release the requests that have got the writes of @node, or all if @lost. */

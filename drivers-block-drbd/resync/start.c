@@ -32,8 +32,6 @@
 #include "resync.h"
 #include "resync_rules.h"
 
-/* First protocol version with checksum-based resync */
-#define PROTO_CSUMS	89
 /* Retry interval if a resync cannot start yet */
 #define POSTPONE_MS	100
 /* Retry interval while a cluster-wide state change is in progress */
@@ -117,7 +115,7 @@ static int drbd_bitmap_send_packets(struct drbd_peer_device *pd,
 static void drbd_bitmap_send_slot(struct drbd_peer_device *pd, int slot)
 {
 	struct drbd_connection *conn = pd->conn;
-	unsigned int peer_shift = DRBD_BM_SHIFT_MIN + pd->sizes.bm_block_shift;
+	unsigned int peer_shift = drbd_peer_bm_shift(pd);
 	struct drbd_device *dev = pd->dev;
 	struct drbd_bm_xfer tx;
 	enum drbd_bm_mode mode;
@@ -265,35 +263,32 @@ static void drbd_bitmap_join_resync(struct drbd_peer_device *pd)
 }
 
 /*
- * Stop waiting for the bitmap of @pd if another source is resyncing us, which
- * cannot finish meanwhile. Asking is no use, as we report that source's UUID.
+ * Returns true if we are the SyncTarget of another peer. That resync cannot
+ * finish while @pd is WFBitMapT, so leave that state unless the bitmap is on
+ * its way. Asking @pd again is no use, as we report our source's UUID.
  */
 bool drbd_bitmap_give_up(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
 	struct drbd_state_pd *sp;
 	struct drbd_change chg;
-	bool served = false;
-	int node;
+	bool syncing;
 
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "resync-request";
-	for (node = 0; node < DRBD_NODES; node++) {
-		sp = drbd_states_pd(st, node, pd->dev->volume);
-		served |= sp && sp->old.repl == DRBD_R_SYNC_TARGET;
-	}
+	syncing = drbd_any_peer_in(pd->dev, DRBD_R_SYNC_TARGET);
 	sp = drbd_pd_state(pd);
-	if (served && sp && sp->old.repl == DRBD_R_WF_BITMAP_T &&
+	if (syncing && sp && sp->old.repl == DRBD_R_WF_BITMAP_T &&
 	    !pd->resync.rx_open && !pd->resync.rx_done)
 		sp->new.repl = DRBD_R_ESTABLISHED;
 	drbd_change_end(&chg);
-	return served;
+	return syncing;
 }
 
 /*
  * If we and the requesting peer each wait for the other's bitmap, the lower
  * node id becomes the source; a peer with a good disk already is. Returns true
- * if that falls to us.
+ * if we have become the source.
  */
 bool drbd_resync_request_yield(struct drbd_peer_device *pd)
 {
@@ -304,7 +299,7 @@ bool drbd_resync_request_yield(struct drbd_peer_device *pd)
 
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "resync-request";
-	sp = drbd_states_pd(st, node, pd->dev->volume);
+	sp = drbd_pd_state(pd);
 	if (!sp || sp->old.repl != DRBD_R_WF_BITMAP_T ||
 	    sp->old.disk > DRBD_D_OUTDATED || node < st->s.node_id) {
 		drbd_change_cancel(&chg);
@@ -371,6 +366,21 @@ int drbd_receive_bitmap(struct drbd_connection *conn,
 	return rv;
 }
 
+/* Set and write all bits for @node, or for all peers with DRBD_NO_NODE. */
+void drbd_resync_fill_bitmap(struct drbd_device *dev, int node)
+{
+	struct drbd_uuid_slot *slots = dev->uuids.slots;
+
+	if (node == DRBD_NO_NODE)
+		drbd_bm_slots_set(dev, DRBD_BM_ALL_SLOTS, DRBD_BM_ALL_BITS);
+	else
+		drbd_bm_slot_fill(dev, READ_ONCE(slots[node].bitmap_index),
+				  true);
+	/* Request a flush; the superblock may have been written already. */
+	atomic_inc_return_release(&dev->bits_set);
+	drbd_bitmap_write(dev);
+}
+
 /*
  * Set all bits for a full resync. A target sets them for every peer, as its
  * data is about to be replaced. Runs in the resync work.
@@ -379,19 +389,12 @@ void drbd_resync_set_all_bits(struct drbd_peer_device *pd, bool target)
 {
 	struct drbd_device *dev = pd->dev;
 	struct drbd_states *st = &dev->res->st;
-	struct drbd_uuid_slot *own = &dev->uuids.slots[pd->conn->node_id];
 
 	if (drbd_peer_repl(pd) !=
 	    (target ? DRBD_R_STARTING_SYNC_T : DRBD_R_STARTING_SYNC_S) ||
 	    !drbd_get_ldev(dev))
 		return;
-	if (target)
-		drbd_bm_slots_set(dev, DRBD_BM_ALL_SLOTS, DRBD_BM_ALL_BITS);
-	else
-		drbd_bm_slot_fill(dev, READ_ONCE(own->bitmap_index), true);
-	/* Request a flush; the superblock may have been written already. */
-	atomic_inc_return_release(&dev->bits_set);
-	drbd_bitmap_write(dev);
+	drbd_resync_fill_bitmap(dev, target ? DRBD_NO_NODE : pd->conn->node_id);
 	drbd_put_ldev(dev);
 	spin_lock_irq(&st->lock);
 	pd->resync.todo |= DRBD_RESYNC_START;
@@ -429,16 +432,16 @@ static u8 drbd_pause_reasons(const struct drbd_pd_vals *v)
 /* Does the source, or another peer in its place, bring all writes? */
 static bool drbd_source_is_stable(struct drbd_peer_device *pd)
 {
-	u64 two = pd->conn->conf.two_primaries ? ~0ULL : 0;
+	u64 two_primaries = pd->conn->conf.two_primaries ? ~0ULL : 0;
 	struct drbd_uuid_env env;
 
 	drbd_volume_uuid_env(pd->dev, &env);
 	return pd->uuids.flags & DRBD_UUID_FLAG_STABLE ||
 	       drbd_sync_stable_source(&env, pd->dev->res->node_id,
-				       pd->conn->node_id, two);
+				       pd->conn->node_id, two_primaries);
 }
 
-/* drbd_state_sanitize() then chooses among several sources. */
+/* Set the new state; drbd_state_sanitize() chooses among several sources. */
 static void drbd_resync_propose_start(struct drbd_peer_device *pd, bool target,
 				      bool admitted)
 {
@@ -485,18 +488,23 @@ void drbd_abort_weak_resyncs(struct drbd_device *dev, u64 weak)
 	drbd_change_end(&chg);
 }
 
-static bool drbd_use_csums(struct drbd_peer_device *pd)
+/* Note who shares the data that @pd replaces; see drbd_in_sync_credible(). */
+void drbd_resync_stop_being_source(struct drbd_peer_device *pd)
 {
-	struct drbd_states *st = &pd->dev->res->st;
-	const struct drbd_net_conf *conf = &pd->conn->conf;
-	const struct drbd_state_pd *sp = drbd_pd_state(pd);
-	int d = drbd_states_dev(st, pd->dev->volume);
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_peer_device *other;
+	unsigned int i;
 
-	lockdep_assert_held(&pd->dev->res->st.lock);
-
-	return pd->conn->link.version >= PROTO_CSUMS && conf->csums_alg[0] &&
-	       (!conf->csums_after_crash_only ||
-		st->s.dev[d].old.crashed_primary || sp->old.reconcile_running);
+	for (i = 0; i < st->s.nconn; i++) {
+		other = drbd_device_peer(dev, st->s.conn[i].node_id);
+		if (!other)
+			continue;
+		if (other != pd &&
+		    (other->resync.was_source || other->resync.crashed_source))
+			other->resync.copied_old_data = true;
+		other->resync.was_source = false;
+	}
 }
 
 /* Set up the target side, once the replication state has changed. */
@@ -507,25 +515,13 @@ static void drbd_resync_init_target(struct drbd_peer_device *pd)
 	struct drbd_resync *r = &pd->resync;
 	int d = drbd_states_dev(st, dev->volume);
 	int c = drbd_states_conn(st, pd->conn->node_id);
-	struct drbd_peer_device *other;
 	struct drbd_uuid_env env;
-	unsigned int i;
 
 	lockdep_assert_held(&pd->dev->res->st.lock);
 
-	/* See drbd_got_peers_in_sync(). */
-	for (i = 0; i < st->s.nconn; i++) {
-		other = drbd_device_peer(dev, st->s.conn[i].node_id);
-		if (!other)
-			continue;
-		if (other != pd &&
-		    (other->resync.was_source || other->resync.crashed_source))
-			other->resync.copied_old_data = true;
-		other->resync.was_source = false;
-	}
+	drbd_resync_stop_being_source(pd);
 	/* A late peer ack would set bits on the source that we have synced. */
 	drbd_send_peer_ack(dev->res);
-	r->csums = drbd_use_csums(pd);
 	r->start_uuid = dev->uuids.current_uuid;
 	if (!pd->uuids_valid)
 		return;
@@ -640,13 +636,20 @@ static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 		drbd_change_cancel(&chg);
 		return;
 	}
+	/*
+	 * The resize has been committed. A Primary that this leaves without
+	 * enough UpToDate disks loses quorum, as it would as the source.
+	 */
+	if (target && drbd_pd_repl(pd) == DRBD_R_ESTABLISHED &&
+	    drbd_pd_state(pd)->old.disk == DRBD_D_UP_TO_DATE)
+		chg.flags |= DRBD_CHG_HARD;
 	first = target && !drbd_other_target(pd);
 	unstable = target && !drbd_source_is_stable(pd);
 	crashed = target && pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY;
 	finished = !target && r->remember;
 	drbd_resync_propose_start(pd, target, admitted);
 	if (source_84) {
-		/* The target does not report that, even if it is paused. */
+		/* An 8.4 target does not report its new disk state. */
 		drbd_pd_state(pd)->new.disk = DRBD_D_INCONSISTENT;
 		drbd_sync_uuid_queue(pd);
 	}
@@ -808,7 +811,7 @@ void drbd_resync_begin(struct drbd_peer_device *pd)
 		if (helper && !drbd_before_resync_helper(pd, target))
 			return;
 	} while (helper);
-	/* Don't give up an UpToDate disk for a source that has died since. */
+	/* Don't make an UpToDate disk Inconsistent if the source has failed. */
 	if (go && target && drbd_peer_repl(pd) == DRBD_R_ESTABLISHED) {
 		if (!drbd_probe_source(pd)) {
 			drbd_resync_queue_task(pd, DRBD_RESYNC_START);
@@ -893,8 +896,10 @@ static void drbd_resync_order_add_device(struct drbd_order_table *t,
 	spin_lock_irq(&st->lock);
 	d = drbd_states_dev(st, dev->volume);
 	to->has_disk = d >= 0 && st->s.dev[d].old.disk > DRBD_D_FAILED;
-	if (to->has_disk)
+	if (to->has_disk) {
 		to->after = dev->disk_conf.resync_after;
+		to->inconsistent = st->s.dev[d].old.disk == DRBD_D_INCONSISTENT;
+	}
 	for (c = 0; d >= 0 && c < st->s.nconn; c++) {
 		const struct drbd_pd_vals *v =
 			&drbd_state_pd(&st->s, d, c)->old;

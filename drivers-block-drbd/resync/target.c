@@ -102,7 +102,7 @@ static void drbd_rs_target_csum_read_done(struct drbd_rs *rs)
 	spin_unlock_irq(&st->lock);
 }
 
-static void drbd_rs_target_recheck(struct drbd_rs *rs)
+static void drbd_rs_target_unblocked_work(struct drbd_rs *rs)
 {
 	struct drbd_states *st = &rs->pd->dev->res->st;
 
@@ -117,7 +117,7 @@ static void drbd_rs_target_recheck(struct drbd_rs *rs)
 	spin_unlock_irq(&st->lock);
 }
 
-/* Called during a tree walk, so it must not remove any interval. */
+/* Called during a tree walk: defer events that may remove the interval. */
 static void drbd_rs_target_unblocked(struct drbd_interval *iv)
 {
 	struct drbd_rs *rs = container_of(iv, struct drbd_rs, iv);
@@ -125,7 +125,7 @@ static void drbd_rs_target_unblocked(struct drbd_interval *iv)
 	if (rs->r.state == DRBD_RS_WAITING &&
 	    (!drbd_rs_dagtag_suffices(rs) ||
 	     !drbd_repl_is_target(drbd_pd_repl(rs->pd))))
-		drbd_rs_work(rs, drbd_rs_target_recheck);
+		drbd_rs_work(rs, drbd_rs_target_unblocked_work);
 	else
 		drbd_target_event(rs, DRBD_RS_FREE);
 }
@@ -196,7 +196,7 @@ static void drbd_rs_submit_write(struct drbd_rs *rs)
 static void drbd_rs_target_write(struct drbd_rs *rs)
 {
 	drbd_interval_advance(rs->pd->dev, &rs->iv, DRBD_INTERVAL_SUBMITTED);
-	drbd_peer_writes_in_range(rs->pd->dev, rs->iv.first, rs->bytes, true);
+	drbd_peer_writes_mark_replaced(rs->pd->dev, rs->iv.first, rs->bytes);
 	if (rs->zeroes) {
 		rs->held = true;
 		if (!rs->pd->resync.held++)
@@ -210,10 +210,10 @@ static void drbd_rs_target_write(struct drbd_rs *rs)
 /* No reply to @rs is expected any more. Called under the state lock. */
 void drbd_rs_clear_in_flight(struct drbd_rs *rs)
 {
-	if (rs->counted)
+	if (rs->in_flight)
 		rs->pd->resync.in_flight -= rs->bytes >> SECTOR_SHIFT;
 	drbd_rs_set_pending(rs, false);
-	rs->counted = false;
+	rs->in_flight = false;
 }
 
 /* Run the next tick within @ms milliseconds. */
@@ -230,8 +230,9 @@ void drbd_rs_schedule(struct drbd_peer_device *pd, unsigned int ms)
 }
 
 /*
- * A target without requests need not wait for the timer if it has no bits left,
- * or if the source was not ready for the first ones, which is over quickly.
+ * Bring the next tick forward if no request is outstanding, and either no bits
+ * are left, or the source has cancelled the first requests because it had not
+ * started yet. In that case the delay doubles with each attempt.
  */
 void drbd_rs_schedule_if_idle(struct drbd_peer_device *pd)
 {
@@ -293,13 +294,12 @@ static void drbd_rs_target_report_done(struct drbd_peer_device *pd)
 
 	while ((rs = list_first_entry_or_null(&r->targets, struct drbd_rs,
 					      entry)) &&
-	       rs->over) {
+	       rs->finished) {
 		n = drbd_in_sync_done(&r->walk, rs->iv.first, rs->bytes,
 				      ranges);
 		for (i = 0; i < n; i++)
 			drbd_in_sync_report(pd->dev, pd->conn->node_id,
 					    &ranges[i]);
-		rs->over = false;
 		drbd_rs_remove(rs);
 	}
 }
@@ -331,7 +331,7 @@ static void drbd_rs_target_release(struct drbd_rs *rs, bool done)
 	drbd_interval_remove(pd->dev, &rs->iv);
 	r->outstanding--;
 	if (done)
-		rs->over = true;
+		rs->finished = true;
 	else
 		drbd_rs_remove(rs);
 	drbd_rs_target_report_done(pd);
@@ -437,7 +437,7 @@ void drbd_rs_cancel_waiting(struct drbd_peer_device *pd)
 	list_splice_init(&pd->resync.targets, &todo);
 	while ((rs = list_first_entry_or_null(&todo, struct drbd_rs, entry))) {
 		list_move_tail(&rs->entry, &pd->resync.targets);
-		if (!rs->over &&
+		if (!rs->finished &&
 		    (rs->r.state == DRBD_RS_WAITING ||
 		     (rs->r.state == DRBD_RS_SENT && drbd_rs_abandoned(pd))))
 			drbd_target_event(rs, DRBD_RS_LOST);
@@ -452,10 +452,8 @@ void drbd_rs_drop_finished(struct drbd_peer_device *pd)
 	lockdep_assert_held(&pd->dev->res->st.lock);
 
 	list_for_each_entry_safe(rs, next, &pd->resync.targets, entry) {
-		if (!rs->over)
-			continue;
-		rs->over = false;
-		drbd_rs_remove(rs);
+		if (rs->finished)
+			drbd_rs_remove(rs);
 	}
 }
 
@@ -701,7 +699,7 @@ static bool drbd_rs_make_request(struct drbd_peer_device *pd,
 		drbd_rs_add(rs, pd, DRBD_INTERVAL_RESYNC_WRITE, range->sector,
 			    range->size, ++res->serial);
 		rs->iv.unblocked = drbd_rs_target_unblocked;
-		rs->counted = true;
+		rs->in_flight = true;
 		rs->thin = range->thin;
 		r->no_more = false;
 		r->outstanding++;
@@ -715,7 +713,8 @@ static bool drbd_rs_make_request(struct drbd_peer_device *pd,
 	return ok;
 }
 
-static u8 drbd_peer_bm_shift(const struct drbd_peer_device *pd)
+/* log2 of the bytes per bit in the peer's bitmap */
+u8 drbd_peer_bm_shift(const struct drbd_peer_device *pd)
 {
 	return DRBD_BM_SHIFT_MIN + pd->sizes.bm_block_shift;
 }
@@ -806,8 +805,7 @@ static void drbd_resync_request_blocks(struct drbd_peer_device *pd, u32 blocks,
 		cut_short = true;
 		break;
 	}
-	delay = drbd_resync_next_tick(DRBD_RESYNC_TICK_MS, tick.requested,
-				      blocks, cut_short);
+	delay = drbd_resync_next_tick(tick.requested, blocks, cut_short);
 	spin_lock_irq(&pd->dev->res->st.lock);
 	drbd_rs_schedule(pd, delay);
 	spin_unlock_irq(&pd->dev->res->st.lock);
@@ -858,7 +856,7 @@ static void drbd_resync_make_requests(struct drbd_peer_device *pd)
 	r->scan.cursor = ahead ? next : pd->dev->bm.layout.bits;
 	if (!ahead || drain)
 		drbd_rs_discard_all(pd);
-	/* A missing reply may be waiting for a write that waits for these. */
+	/* A reply may depend on a write that waits for a held discard. */
 	drbd_rs_discard_old(pd);
 	if (!drbd_resync_pass_continue(pd, ahead) || skip || drain ||
 	    drbd_rs_backlogged(pd))
@@ -897,7 +895,7 @@ void drbd_resync_target_tick(struct drbd_peer_device *pd)
 #define HOLD_CHUNKS	HZ
 #define HOLD_ALL	(5 * HZ)
 
-/* Drops the reference to @first. */
+/* Complete all requests of a merged discard. Drops the reference to @first. */
 static void drbd_rs_group_written(struct drbd_rs *first, bool ok)
 {
 	enum drbd_rs_event event = ok ? DRBD_RS_WRITE_OK : DRBD_RS_WRITE_FAILED;
@@ -991,7 +989,7 @@ static enum drbd_merge_reply drbd_rs_merge_class(const struct drbd_rs *rs)
 	if (rs->held)
 		return DRBD_MERGE_ZEROES;
 	/* A zero block waiting for a conflicting write may still be merged. */
-	if (rs->over || rs->r.state == DRBD_RS_WRITING ||
+	if (rs->finished || rs->r.state == DRBD_RS_WRITING ||
 	    (rs->r.state == DRBD_RS_RECEIVED && !rs->zeroes))
 		return DRBD_MERGE_DATA;
 	return DRBD_MERGE_NONE;

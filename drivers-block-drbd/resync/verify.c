@@ -20,7 +20,7 @@
 #include "rate_rules.h"
 #include "resync.h"
 
-static bool drbd_ov_send_next_request(struct drbd_peer_device *pd, bool first);
+static bool drbd_ov_send_next_request(struct drbd_peer_device *pd);
 static void drbd_ov_request_done(struct drbd_rs *rs,
 				 enum drbd_verify_result result);
 
@@ -46,8 +46,7 @@ void drbd_ov_begin(struct drbd_peer_device *pd, bool source, u64 start)
 
 	/* A peer may count each request as one of its own blocks. */
 	if (source)
-		shift = max(shift,
-			    DRBD_BM_SHIFT_MIN + pd->sizes.bm_block_shift);
+		shift = max_t(int, shift, drbd_peer_bm_shift(pd));
 	drbd_verify_start(&ov->v, get_capacity(pd->dev->disk), shift, start);
 	if (source)
 		drbd_verify_start_source(&ov->v, ov->to,
@@ -67,7 +66,7 @@ static void drbd_ov_mark_requests_stale(struct drbd_online_verify *ov)
 					      entry))) {
 		rs->stale = true;
 		list_move_tail(&rs->entry, &ov->stale);
-		if (rs->over)
+		if (rs->finished)
 			drbd_rs_remove(rs);
 	}
 	ov->outstanding = 0;
@@ -110,7 +109,6 @@ static void drbd_ov_make_requests(struct drbd_peer_device *pd)
 {
 	struct drbd_online_verify *ov = &pd->resync.verify;
 	struct drbd_states *st = &pd->dev->res->st;
-	bool first = ov->v.position == ov->v.start;
 	u32 blocks = drbd_resync_controller_step(pd);
 	u32 done = 0;
 	u32 delay;
@@ -121,14 +119,14 @@ static void drbd_ov_make_requests(struct drbd_peer_device *pd)
 	pd->resync.tick_due = jiffies + msecs_to_jiffies(DRBD_RESYNC_TICK_MS);
 	spin_unlock_irq(&st->lock);
 	while (done < blocks && !drbd_rs_check_throttle(pd) &&
-	       drbd_ov_send_next_request(pd, first && !done))
+	       drbd_ov_send_next_request(pd))
 		done++;
 	spin_lock_irq(&st->lock);
 	/* The stop sector may have been moved behind our position. */
 	if (ov->running && !ov->outstanding &&
 	    ov->v.position >= min(ov->v.stop, ov->v.capacity))
 		ov->over = true;
-	delay = drbd_resync_next_tick(DRBD_RESYNC_TICK_MS, done, blocks, false);
+	delay = drbd_resync_next_tick(done, blocks, false);
 	drbd_rs_schedule(pd, ov->over ? 0 : delay);
 	spin_unlock_irq(&st->lock);
 }
@@ -211,7 +209,7 @@ void drbd_ov_fill_stats(struct drbd_peer_device *pd,
 /* Has the request already ended, for example by a connection loss? */
 static bool drbd_ov_request_ended(const struct drbd_rs *rs)
 {
-	return rs->over || list_empty(&rs->entry);
+	return rs->finished || list_empty(&rs->entry);
 }
 
 /* Account results in request order, to report adjacent blocks as one range. */
@@ -223,7 +221,7 @@ static void drbd_ov_account_results(struct drbd_peer_device *pd)
 
 	while ((rs = list_first_entry_or_null(&ov->requests, struct drbd_rs,
 					      entry)) &&
-	       rs->over) {
+	       rs->finished) {
 		ov->over |= drbd_verify_result(&ov->v, rs->iv.first, rs->bytes,
 					       rs->result, &report);
 		ov->outstanding--;
@@ -250,7 +248,7 @@ static void drbd_ov_request_done(struct drbd_rs *rs,
 	drbd_interval_remove(pd->dev, &rs->iv);
 	list_del_init(&rs->parked);
 	rs->result = result;
-	rs->over = true;
+	rs->finished = true;
 	if (rs->stale)
 		drbd_rs_remove(rs);
 	else
@@ -276,7 +274,7 @@ static void drbd_ov_digest_block(struct drbd_rs *rs)
 	spin_lock_irq(&st->lock);
 	rs->bio = NULL;
 	drbd_rs_put_pages(rs);
-	if (!drbd_ov_request_ended(rs) && rs->own)
+	if (!drbd_ov_request_ended(rs) && rs->compares)
 		drbd_ov_compare_digest(rs, digest, size);
 	else if (!drbd_ov_request_ended(rs))
 		drbd_ov_queue_digest(rs, digest, size);
@@ -285,8 +283,9 @@ static void drbd_ov_digest_block(struct drbd_rs *rs)
 }
 
 /*
- * Without dagtags the peer reads at once, so it may miss any local write that
- * it has not confirmed yet. Such a write is still in the tree.
+ * Insert the interval of @rs, which overlapping writes then mark. Without
+ * dagtags the peer reads at once, so it may miss any local write that it has
+ * not confirmed yet. Such a write is still in the tree.
  */
 static void drbd_ov_watch(struct drbd_rs *rs)
 {
@@ -322,21 +321,19 @@ static bool drbd_ov_reserve(struct drbd_rs *rs)
 /* Read the block once we have all the writes that the peer had. */
 static void drbd_ov_read_after_dagtag(struct drbd_rs *rs)
 {
-	struct drbd_resource *res = rs->pd->dev->res;
-
 	lockdep_assert_held(&rs->pd->dev->res->st.lock);
 
 	if (drbd_rs_dagtag_waits(rs)) {
 		/* Only an UpToDate disk is sure to get them. */
 		if (drbd_req_disk(rs->pd->dev) == DRBD_D_UP_TO_DATE)
-			list_add_tail(&rs->parked, &res->parked);
+			drbd_rs_park(rs);
 		else
 			drbd_ov_dagtag_reached(rs, true);
 		return;
 	}
-	if (!rs->own && !drbd_conn_is_84(rs->pd->conn))
+	if (!rs->compares && !drbd_conn_is_84(rs->pd->conn))
 		drbd_ov_watch(rs);
-	else if (!rs->own && !drbd_ov_reserve(rs))
+	else if (!rs->compares && !drbd_ov_reserve(rs))
 		return;
 	drbd_rs_read(rs, drbd_ov_digest_block);
 }
@@ -347,7 +344,7 @@ static void drbd_ov_send_block(struct drbd_connection *conn,
 {
 	struct drbd_rs *rs = container_of(job, struct drbd_rs, job);
 	struct drbd_resource *res = conn->res;
-	u32 nr = drbd_wire_number_for(&conn->link, rs->own ?
+	u32 nr = drbd_wire_number_for(&conn->link, rs->compares ?
 				      DRBD_P_OV_DAGTAG_REQ :
 				      DRBD_P_OV_DAGTAG_REPLY);
 	union drbd_wire_body body = {};
@@ -365,7 +362,7 @@ static void drbd_ov_send_block(struct drbd_connection *conn,
 		drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
 	} else if (go) {
 		drbd_send_packet(conn, nr, volume, &body, rs->digest,
-				 rs->own ? 0 : rs->digest_size);
+				 rs->compares ? 0 : rs->digest_size);
 	}
 	spin_lock_irq(&res->st.lock);
 	drbd_rs_put(rs);
@@ -374,11 +371,8 @@ static void drbd_ov_send_block(struct drbd_connection *conn,
 
 /* Verify source */
 
-/*
- * Request the digest of the next block; @first for the first of the run.
- * Returns false if there is none, or it cannot be requested now.
- */
-static bool drbd_ov_send_next_request(struct drbd_peer_device *pd, bool first)
+/* Request the digest of the next block; false if that is not possible now. */
+static bool drbd_ov_send_next_request(struct drbd_peer_device *pd)
 {
 	struct drbd_resync *r = &pd->resync;
 	struct drbd_online_verify *ov = &r->verify;
@@ -394,12 +388,12 @@ static bool drbd_ov_send_next_request(struct drbd_peer_device *pd, bool first)
 	ok = pd->conn->out.up && !r->gone &&
 	     drbd_pd_repl(pd) == DRBD_R_VERIFY_S &&
 	     list_empty(&r->starved) &&
-	     drbd_verify_next(&ov->v, first, &sector, &size);
+	     drbd_verify_next(&ov->v, &sector, &size);
 	if (ok) {
 		drbd_rs_add(rs, pd, DRBD_INTERVAL_VERIFY, sector, size,
 			    ++res->serial);
-		rs->own = true;
-		rs->counted = true;
+		rs->compares = true;
+		rs->in_flight = true;
 		r->in_flight += size >> SECTOR_SHIFT;
 		drbd_rs_set_pending(rs, true);
 		ov->outstanding++;
@@ -457,14 +451,14 @@ static void drbd_ov_compare_digest(struct drbd_rs *rs, const u8 *digest,
 
 static struct drbd_rs *drbd_ov_find_request(struct drbd_peer_device *pd,
 					    const struct drbd_wire_block *b,
-					    bool own)
+					    bool compares)
 {
 	struct drbd_rs *rs = drbd_rs_find(pd, DRBD_INTERVAL_VERIFY, b->sector,
 					  b->blksize, b->block_id);
 
 	lockdep_assert_held(&pd->dev->res->st.lock);
 
-	return rs && rs->own == own ? rs : NULL;
+	return rs && rs->compares == compares ? rs : NULL;
 }
 
 /* Handle P_OV_REPLY or P_OV_DAGTAG_REPLY. An error drops the connection. */
@@ -476,8 +470,8 @@ int drbd_ov_got_digest(struct drbd_connection *conn,
 
 	guard(spinlock_irq)(&conn->res->st.lock);
 	rs = drbd_ov_find_request(pd, b, true);
-	/* A request that is no longer counted has already had its reply. */
-	if (!rs || !rs->counted || !list_empty(&rs->job.entry))
+	/* A request that is no longer in flight has already had its reply. */
+	if (!rs || !rs->in_flight || !list_empty(&rs->job.entry))
 		return drbd_rs_unexpected_reply(pd, p->kind->name, b->sector);
 	drbd_rs_account_reply(rs);
 	rs->digest_size = p->tail_len;
@@ -499,7 +493,7 @@ bool drbd_ov_cancelled(struct drbd_peer_device *pd,
 {
 	struct drbd_rs *rs = drbd_ov_find_request(pd, b, true);
 
-	if (!rs || !rs->counted)
+	if (!rs || !rs->in_flight)
 		return false;
 	drbd_rs_account_reply(rs);
 	drbd_ov_request_done(rs, DRBD_VERIFY_SKIP);
@@ -616,7 +610,7 @@ void drbd_ov_dagtag_reached(struct drbd_rs *rs, bool lost)
 {
 	if (!lost)
 		drbd_ov_read_after_dagtag(rs);
-	else if (rs->own)
+	else if (rs->compares)
 		drbd_ov_queue_result(rs, DRBD_VERIFY_SKIP);
 	else
 		drbd_ov_cancel_request(rs, DRBD_P_RS_CANCEL);
@@ -632,17 +626,19 @@ void drbd_ov_dagtag_reached(struct drbd_rs *rs, bool lost)
  * if they are equal. For the others, see drbd_resync_differing_peers().
  *
  * A result only counts if no write overlapped the request, and if neither the
- * state has changed nor a bit was set since before it. A write that is not
- * stable on both disks yet is covered by the activity log.
+ * state of a disk has changed nor a bit was set since before it. A write that
+ * is not stable on both disks yet is covered by the activity log.
  */
 
 /*
- * Leave time for the resyncs and notices that follow a state change. A node
- * that has just been a target goes first, to pass on what it got. Otherwise two
- * versions of a block could chase each other around the cluster. A Primary is
- * the source in any case, and its peer may have to take over at any time.
- * But after a resize the peer may still be growing, and a read beyond its end
- * is a protocol error.
+ * Delay before a pass, in jiffies. It leaves time for the resyncs and packets
+ * that follow a state change. A node that has just been a sync target goes
+ * first, to pass on what it got; otherwise two versions of a block could be
+ * resynced around the cluster forever.
+ *
+ * If either node is Primary, the direction is fixed and a failover may come at
+ * any time, so the delay is short. Not after a resize: the peer may still be
+ * growing, and a read beyond its end is a protocol error.
  */
 static unsigned long drbd_recheck_delay(struct drbd_device *dev, int node)
 {
@@ -709,6 +705,23 @@ bool drbd_recheck_allowed(struct drbd_peer_device *pd)
 	       pd->conn->conf.wire_protocol != DRBD_PROTOCOL_A;
 }
 
+/*
+ * A state change that leaves the disks alone must not set a pass back, or a
+ * node that keeps coming and going would starve it. But a demotion may have
+ * cleared the way for the resync of what was found.
+ */
+void drbd_recheck_continue(struct drbd_peer_device *pd)
+{
+	struct drbd_recheck *rc = &pd->resync.recheck;
+
+	if (rc->bit == DRBD_BM_NONE || !drbd_recheck_allowed(pd) ||
+	    !(READ_ONCE(pd->dev->bm.rechecked) & drbd_recheck_slot_mask(pd)) ||
+	    !drbd_volume_out_of_sync(pd->dev, pd->conn->node_id))
+		drbd_recheck_restart(pd);
+	else if (rc->differs)
+		queue_delayed_work(drbd_wait_wq, &pd->dev->ask_work, 0);
+}
+
 /* End the request, if any. The next one follows at c-max-rate or slower. */
 void drbd_recheck_end_request(struct drbd_peer_device *pd)
 {
@@ -749,18 +762,16 @@ static void drbd_recheck_send_request(struct drbd_connection *conn,
 static void drbd_recheck_read_done(struct drbd_rs *rs)
 {
 	struct drbd_peer_device *pd = rs->pd;
-	/* The peer may be doing the same, and our reply needs the reserve. */
+	/* Don't hold mempool pages that our reply to a peer's read may need. */
 	bool reserve = drbd_payload_from_reserve(rs->bio);
 
 	guard(spinlock_irq)(&pd->dev->res->st.lock);
 	drbd_rs_put_pages(rs);
 	pd->resync.recheck.again |= reserve;
 	pd->resync.recheck.unsettled |= rs->failed;
-	rs->job.run = drbd_recheck_send_request;
-	if (!rs->failed && !reserve && drbd_recheck_allowed(pd) &&
-	    drbd_sender_queue(pd->conn, &rs->job))
-		return;
-	drbd_recheck_end_request(pd);
+	if (rs->failed || reserve || !drbd_recheck_allowed(pd) ||
+	    !drbd_rs_queue_send(rs, drbd_recheck_send_request))
+		drbd_recheck_end_request(pd);
 	drbd_rs_put(rs);
 }
 
@@ -806,7 +817,7 @@ static void drbd_recheck_apply_result(struct drbd_rs *rs, bool equal)
 		return;
 	pd->resync.recheck.differs |= !equal;
 	pd->resync.recheck.unsettled |= !equal;
-	/* Unlike those results, this outlasts state changes. */
+	/* Unlike recheck.differs, this outlasts state changes. */
 	if (!equal)
 		dev->synced |= drbd_node_mask(node);
 	if (equal &&
@@ -923,9 +934,9 @@ static bool drbd_recheck_next_request(struct drbd_peer_device *pd)
 }
 
 /*
- * An UpToDate disk must not be given up for a source whose disk has failed. The
- * P_STATE that says so follows the local-io-error handler, so have the source
- * serve a read first. Returns false if the resync has to wait for that.
+ * An UpToDate disk must not become the target of a source whose disk has
+ * failed. The source only sends that P_STATE after its local-io-error handler,
+ * so have it serve a read first. Returns false if the resync has to wait.
  */
 bool drbd_probe_source(struct drbd_peer_device *pd)
 {
@@ -967,6 +978,24 @@ static void drbd_recheck_repeat_later(struct drbd_peer_device *pd)
 	drbd_resync_kick(pd, ms);
 }
 
+/*
+ * Call after clearing bits without a resync. As long as the last UUIDs that the
+ * peer got report bits, it leaves this node out of P_PEERS_IN_SYNC. Its next
+ * sync target would then keep its bits for this node, and resync it.
+ */
+void drbd_report_bits_cleared(struct drbd_peer_device *pd)
+{
+	scoped_guard(spinlock_irq, &pd->dev->res->st.lock) {
+		if (!pd->told.bits || drbd_conn_is_84(pd->conn) ||
+		    drbd_resync_repl(pd) != DRBD_R_ESTABLISHED ||
+		    !(pd->told.flags & DRBD_UUID_FLAG_STABLE) ||
+		    pd->dev->res->st.s.old.role == DRBD_ROLE_PRIMARY ||
+		    drbd_volume_out_of_sync(pd->dev, pd->conn->node_id))
+			return;
+	}
+	drbd_send_uuids(pd, 0);
+}
+
 /* The recheck part of the resync work */
 void drbd_recheck_work(struct drbd_peer_device *pd)
 {
@@ -982,6 +1011,7 @@ void drbd_recheck_work(struct drbd_peer_device *pd)
 		return;
 	drbd_resync_write_bitmap(dev);
 	drbd_event_ops->peer_device(pd);
+	drbd_report_bits_cleared(pd);
 	guard(spinlock_irq)(&dev->res->st.lock);
 	rc->differs &= rc->unsettled || rc->again;
 	if (rc->differs) {

@@ -90,8 +90,8 @@ struct drbd_resize_parms {
 	u64 size;	/* in sectors; 0 for the largest possible */
 	bool force;	/* assume that disconnected peers have enough space */
 	bool no_resync;	/* assume that the new area is in sync */
-	u32 al_stripes;
-	u32 al_stripe_size; /* stripe size in KiB */
+	u32 al_stripes;	/* DRBD_UNSET to keep the number */
+	u32 al_stripe_size; /* in KiB; DRBD_UNSET to keep it */
 	bool al_given;	/* @al_stripes or @al_stripe_size was given */
 };
 

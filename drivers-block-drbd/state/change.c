@@ -231,6 +231,7 @@ static int drbd_state_vector_alloc(struct drbd_states *st,
 {
 	mem->nconn = nconn;
 	mem->ndev = ndev;
+	/* One more byte, so that an empty vector is no ZERO_SIZE_PTR. */
 	mem->arrays = kvzalloc(state_arrays_size(nconn, ndev) + 1, gfp);
 	mem->spare = drbd_state_alloc_spare(st, nconn, ndev, gfp);
 	mem->now = kvmalloc_array(DRBD_EFFECTS_MAX(ndev, nconn),
@@ -250,11 +251,14 @@ static void drbd_state_vector_replace(struct drbd_states *st,
 				      struct drbd_state_mem *mem,
 				      int without_c, int without_d)
 {
-	struct drbd_state_vector old = st->s;
 	struct drbd_state_vector *s = &st->s;
 	unsigned int to_c = 0, to_d = 0;
+	struct drbd_state_vector old;
 	unsigned int c, d;
 
+	/* ->publish() writes slot_flags back, so they must not be stale. */
+	st->ops->refresh(st);
+	old = *s;
 	state_place_arrays(s, mem->arrays, mem->nconn, mem->ndev);
 	s->nconn = mem->nconn;
 	s->ndev = mem->ndev;
@@ -409,6 +413,7 @@ void drbd_states_del_dev(struct drbd_states *st, int volume)
 	drbd_state_vector_shrink(st, -1, drbd_states_dev(st, volume));
 }
 
+/* Does effect @i occur again later in the list? */
 static bool effect_repeats(const struct drbd_effects *list, unsigned int i)
 {
 	const struct drbd_effect *a = &list->e[i], *b;
@@ -468,6 +473,7 @@ static void drbd_state_change_work(struct kthread_work *work)
 	/* Wait for the change that queued us to run its immediate effects. */
 	spin_lock_irq(&st->lock);
 	spin_unlock_irq(&st->lock);
+	/* Only the spare comes with a list of effects. */
 	if (list->e) {
 		drbd_state_replace_spare(after);
 		effects_drop_early_states(list);
@@ -541,7 +547,7 @@ void drbd_change_begin(struct drbd_change *chg, struct drbd_states *st,
 	drbd_state_begin(&st->s);
 }
 
-static void drbd_state_compute_quorum(struct drbd_states *st)
+static void drbd_state_update_quorum(struct drbd_states *st)
 {
 	struct drbd_quorum_result result;
 	unsigned int d;
@@ -564,7 +570,7 @@ enum drbd_rv drbd_change_check(struct drbd_change *chg)
 	if (!drbd_state_change_pending(s, chg->flags))
 		return DRBD_SS_NOTHING_TO_DO;
 	drbd_state_sanitize(s, chg->flags);
-	drbd_state_compute_quorum(chg->st);
+	drbd_state_update_quorum(chg->st);
 	drbd_state_sanitize_io(s, chg->flags);
 	return drbd_state_validate(s, chg->flags, &chg->why);
 }

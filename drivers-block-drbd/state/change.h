@@ -32,7 +32,8 @@ struct drbd_state_work;
 /**
  * struct drbd_states_ops - callbacks into the owner of the state
  * @refresh: update the inputs of the state rules that live elsewhere (options,
- *   UUIDs, open counts, bitmap weights) before a change begins
+ *   UUIDs, open counts, bitmap weights) before a change begins, or an object
+ *   is added or removed
  * @quorum: compute the quorum of a device from the new state
  * @publish: update what the I/O path reads, right after a commit
  * @now: run an effect that must be atomic with the change, before the commit

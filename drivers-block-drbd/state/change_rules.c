@@ -115,8 +115,8 @@ static bool primary_differs(const struct rule_ctx *at)
  */
 static enum drbd_disk negotiated_disk(const struct rule_ctx *at)
 {
-	bool target = false, up_to_date = false;
-	bool without = false, unclear = false;
+	bool target = false, source = false, up_to_date = false, unexposed;
+	bool no_result = false, no_result_incon = false;
 	const struct drbd_state_pd *pd;
 
 	drbd_state_for_each_pd(at->s, at->d, pd) {
@@ -126,25 +126,34 @@ static enum drbd_disk negotiated_disk(const struct rule_ctx *at)
 			return DRBD_D_NEGOTIATING;
 		if (pd->new.neg == DRBD_NEG_NO_RESULT &&
 		    pd->new.disk == DRBD_D_INCONSISTENT)
-			unclear = true;
+			no_result_incon = true;
 		else if (pd->new.neg == DRBD_NEG_NO_RESULT)
-			without = true;
+			no_result = true;
 		if (pd->new.neg == DRBD_R_WF_BITMAP_T)
 			target = true;
+		if (pd->new.neg == DRBD_R_WF_BITMAP_S &&
+		    pd->new.disk == DRBD_D_UP_TO_DATE)
+			source = true;
 		if (pd->new.disk == DRBD_D_UP_TO_DATE)
 			up_to_date = true;
 	}
-	if (without || (unclear && !target))
+	if (no_result || (no_result_incon && !target))
 		return DRBD_D_DETACHING;
 	if (target)
 		return DRBD_D_INCONSISTENT;
+	unexposed = at->s->new.role == DRBD_ROLE_PRIMARY &&
+		    at->dev->exposed_uuid &&
+		    !drbd_uuid_equal(at->dev->current_uuid,
+				     at->dev->exposed_uuid);
+	/* We have started a generation since the peers sent their UUIDs. */
+	if (up_to_date && unexposed && !source)
+		return DRBD_D_OUTDATED;
 	/* In sync with a peer, but that peer may lag behind a Primary. */
 	if (up_to_date)
 		return primary_differs(at) ? DRBD_D_OUTDATED :
 					     DRBD_D_UP_TO_DATE;
 	/* The peer that has the writes this disk missed is gone. */
-	if (at->s->new.role == DRBD_ROLE_PRIMARY && at->dev->exposed_uuid &&
-	    !drbd_uuid_equal(at->dev->current_uuid, at->dev->exposed_uuid))
+	if (unexposed)
 		return DRBD_D_DETACHING;
 	return drbd_state_disk_from_md(at->s, at->d);
 }
@@ -155,15 +164,15 @@ static enum drbd_disk negotiated_disk(const struct rule_ctx *at)
  */
 static void finish_negotiation(const struct rule_ctx *at)
 {
+	struct drbd_state_pd *pd;
 	enum drbd_disk disk;
 	unsigned int c;
 
 	if (at->dev->new.disk != DRBD_D_NEGOTIATING)
 		return;
 	if (at->dev->old.disk != DRBD_D_NEGOTIATING) {
-		for (c = 0; c < at->s->nconn; c++)
-			drbd_state_pd(at->s, at->d, c)->new.neg =
-				DRBD_NEG_PENDING;
+		drbd_state_for_each_pd(at->s, at->d, pd)
+			pd->new.neg = DRBD_NEG_PENDING;
 	}
 	disk = negotiated_disk(at);
 	if (disk == DRBD_D_NEGOTIATING)
@@ -174,8 +183,7 @@ static void finish_negotiation(const struct rule_ctx *at)
 	 * for that, and pauses afterwards; see drbd_state_resync_susp_dep().
 	 */
 	for (c = 0; c < at->s->nconn; c++) {
-		struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
-
+		pd = drbd_state_pd(at->s, at->d, c);
 		if (at->s->conn[c].new.cstate == DRBD_C_CONNECTED &&
 		    peer_negotiates(pd) && pd->new.neg != DRBD_NEG_PENDING)
 			pd->new.repl = pd->new.neg == DRBD_NEG_NO_RESULT ?
@@ -187,21 +195,25 @@ static void finish_negotiation(const struct rule_ctx *at)
  * Reset what is no longer known about a disconnected peer. A sync target with
  * nothing left to fetch may have become UpToDate just before. Its disk becomes
  * DUnknown so that it still counts as a voter, or both partitions could
- * consider themselves the last one with good data.
+ * consider themselves the last one with good data. The same goes for a peer
+ * that has another source, or is about to skip the initial sync.
  */
 static void reset_lost_peer(const struct rule_ctx *at)
 {
 	struct drbd_state_pd *pd = at->pd;
+	bool rising = pd->old.repl == DRBD_R_SYNC_SOURCE ||
+		      (pd->old.repl == DRBD_R_ESTABLISHED &&
+		       pd->new.disk == DRBD_D_INCONSISTENT &&
+		       at->dev->old.disk == DRBD_D_UP_TO_DATE);
 
-	if (pd->new.repl < DRBD_R_ESTABLISHED) {
-		pd->new.resync_susp_peer = false;
-		if (pd->new.disk < DRBD_D_INCONSISTENT ||
-		    pd->new.disk > DRBD_D_UNKNOWN ||
-		    (pd->old.repl == DRBD_R_SYNC_SOURCE && !pd->oos_bits))
-			pd->new.disk = DRBD_D_UNKNOWN;
-		if (pd->old.repl >= DRBD_R_ESTABLISHED)
-			pd->new.resync_active = false;
-	}
+	if (pd->new.repl >= DRBD_R_ESTABLISHED)
+		return;
+	pd->new.resync_susp_peer = false;
+	if (pd->new.disk < DRBD_D_INCONSISTENT ||
+	    pd->new.disk > DRBD_D_UNKNOWN || (rising && !pd->oos_bits))
+		pd->new.disk = DRBD_D_UNKNOWN;
+	if (pd->old.repl >= DRBD_R_ESTABLISHED)
+		pd->new.resync_active = false;
 }
 
 static void reset_resync_dependency(const struct rule_ctx *at)
@@ -233,6 +245,7 @@ static void abort_resync(const struct rule_ctx *at)
 	}
 }
 
+/* With resource-and-stonith, a Primary waits for a lost peer to be fenced. */
 static void suspend_for_fencing(const struct rule_ctx *at)
 {
 	if (at->conn->fencing == DRBD_FENCING_RESOURCE_AND_STONITH &&
@@ -343,10 +356,10 @@ static void pause_other_peers(const struct rule_ctx *at)
 	}
 }
 
-/* 8.4 (protocol below 110) does not allow a Consistent disk while connected. */
+/* 8.4 does not allow a Consistent disk while connected. */
 static void no_consistent_for_84(const struct rule_ctx *at)
 {
-	if (at->conn->protocol >= 110 ||
+	if (!drbd_state_conn_is_84(at->conn) ||
 	    at->pd->new.repl < DRBD_R_ESTABLISHED ||
 	    at->pd->new.repl >= DRBD_R_AHEAD)
 		return;
@@ -361,6 +374,27 @@ static void no_consistent_for_84(const struct rule_ctx *at)
 		at->dev->new.disk = DRBD_D_UP_TO_DATE;
 	if (at->pd->new.disk == DRBD_D_CONSISTENT)
 		at->pd->new.disk = DRBD_D_UP_TO_DATE;
+}
+
+/*
+ * With 8.4, an invalidate between two new disks starts the initial resync. Both
+ * nodes take its source for UpToDate, without telling each other.
+ */
+static void initial_source_for_84(const struct rule_ctx *at)
+{
+	struct drbd_state_pd *pd = at->pd;
+
+	if (!drbd_state_conn_is_84(at->conn) ||
+	    pd->old.repl != DRBD_R_ESTABLISHED ||
+	    at->dev->new.disk != DRBD_D_INCONSISTENT ||
+	    pd->new.disk != DRBD_D_INCONSISTENT ||
+	    !drbd_uuid_equal(at->dev->current_uuid, DRBD_UUID_JUST_CREATED) ||
+	    !drbd_uuid_equal(pd->current_uuid, DRBD_UUID_JUST_CREATED))
+		return;
+	if (pd->new.repl == DRBD_R_STARTING_SYNC_S)
+		at->dev->new.disk = DRBD_D_UP_TO_DATE;
+	else if (pd->new.repl == DRBD_R_STARTING_SYNC_T)
+		pd->new.disk = DRBD_D_UP_TO_DATE;
 }
 
 static void clamp_disks(const struct rule_ctx *at)
@@ -477,8 +511,9 @@ static bool joins_primary(const struct rule_ctx *at)
 }
 
 /*
- * Has the peer's disk just shown that it has no newer data? Next to a Primary
- * that proves nothing: a Consistent disk is not told which writes it misses.
+ * Has the peer just finished an attach or a resync without having newer data?
+ * Not conclusive while a Primary is connected: a Consistent disk is not told
+ * which writes it misses.
  */
 static bool peer_disk_returns(const struct rule_ctx *at)
 {
@@ -526,6 +561,22 @@ static void outdate_instead_of_consistent(const struct rule_ctx *at)
 		at->dev->new.disk = DRBD_D_OUTDATED;
 }
 
+/*
+ * A lost Primary fences its peers one by one. Until that is complete, others
+ * still take the generation that it is about to leave for the newest.
+ */
+static void keep_disk_fenced(const struct rule_ctx *at)
+{
+	if (at->dev->outdated && at->conn->old.was_primary &&
+	    at->conn->new.cstate < DRBD_C_CONNECTED &&
+	    at->conn->fencing == DRBD_FENCING_RESOURCE_AND_STONITH &&
+	    at->s->new.role == DRBD_ROLE_SECONDARY &&
+	    !drbd_state_peer_is_primary(at->s) &&
+	    at->dev->old.disk <= DRBD_D_OUTDATED &&
+	    at->dev->new.disk > DRBD_D_OUTDATED)
+		at->dev->new.disk = DRBD_D_OUTDATED;
+}
+
 /* got_stable applies to one state change only. */
 static void consume_got_stable(const struct rule_ctx *at)
 {
@@ -533,10 +584,10 @@ static void consume_got_stable(const struct rule_ctx *at)
 }
 
 /*
- * An Outdated disk can get the current UUID by a resync from one Primary, and
- * go on missing the writes of another. Only the first Primary has the bits for
- * those, so the UUID alone does not make the disk UpToDate. Nor does that of an
- * idle Primary, if another diskless one has moved on.
+ * With two Primaries, an Outdated disk can get the current UUID by a resync
+ * from one and still miss the writes of the other. Only the first has those in
+ * its bitmap, so a matching UUID does not make the disk UpToDate. Nor does it
+ * if another connected Primary is diskless and has a different current UUID.
  */
 static bool outdated_beside_primary(const struct rule_ctx *at)
 {
@@ -544,12 +595,12 @@ static bool outdated_beside_primary(const struct rule_ctx *at)
 
 	for (c = 0; c < at->s->nconn; c++) {
 		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
-		bool moved_on = pd->new.disk == DRBD_D_DISKLESS &&
+		bool diverged = pd->new.disk == DRBD_D_DISKLESS &&
 				!drbd_uuid_equal(pd->current_uuid,
 						 at->dev->current_uuid);
 
 		if (at->s->conn[c].old.peer_role == DRBD_ROLE_PRIMARY &&
-		    (pd->new.disk == DRBD_D_UP_TO_DATE || moved_on))
+		    (pd->new.disk == DRBD_D_UP_TO_DATE || diverged))
 			return at->dev->new.disk == DRBD_D_OUTDATED;
 	}
 	return false;
@@ -563,7 +614,7 @@ static bool outdated_beside_primary(const struct rule_ctx *at)
 static void follow_diskless_primary(const struct rule_ctx *at)
 {
 	/* An 8.4 peer without a disk sends no UUID; it checks ours itself. */
-	if (at->conn->protocol <= DRBD_PROTO_84_MAX)
+	if (drbd_state_conn_is_84(at->conn))
 		return;
 	if (at->conn->old.peer_role != DRBD_ROLE_UNKNOWN ||
 	    at->conn->new.peer_role != DRBD_ROLE_PRIMARY ||
@@ -596,7 +647,11 @@ static bool reads_from_peers(const struct rule_ctx *at)
 		at->pd->old.repl >= DRBD_R_ESTABLISHED && may_lag);
 }
 
-/* A diskless node does not trust data other than what it has exposed. */
+/*
+ * A node that reads from its peers must not go back to other data than it has
+ * exposed. Treat a peer with another current UUID as merely Consistent, so that
+ * it gets neither reads nor writes.
+ */
 static void distrust_peer(const struct rule_ctx *at)
 {
 	struct drbd_state_pd *pd = at->pd;
@@ -631,6 +686,7 @@ static void distrust_older_peer(const struct rule_ctx *at)
 		at->pd->new.disk = DRBD_D_CONSISTENT;
 }
 
+/* Apply resync-without-replication on becoming Inconsistent or a target. */
 static void set_peer_replication(const struct rule_ctx *at)
 {
 	bool connected = at->conn->new.cstate == DRBD_C_CONNECTED;
@@ -661,8 +717,9 @@ static void set_replication(const struct rule_ctx *at)
 	    pd->new.disk != DRBD_D_INCONSISTENT)
 		pd->new.replication = true;
 	/*
-	 * A target asks no Secondary to flush. It may be UpToDate by now, and
-	 * its vote may have overtaken P_ENABLE_REPLICATION.
+	 * Replicate to all peers on promotion. A sync target sends no
+	 * P_FLUSH_REQUESTS to a Secondary, so it may be UpToDate by now, and
+	 * its P_TWOPC_YES may have overtaken its P_ENABLE_REPLICATION.
 	 */
 	if (connected && at->s->old.role != DRBD_ROLE_PRIMARY &&
 	    at->s->new.role == DRBD_ROLE_PRIMARY)
@@ -724,11 +781,12 @@ void drbd_state_sanitize(struct drbd_state_vector *s, unsigned int flags)
 	};
 	static const rule_fn resync_rules[] = {
 		pause_new_source, update_source_pause, pause_other_peers,
-		no_consistent_for_84, clamp_disks, cancel_peer_detach,
-		upgrade_outdated_disk, undo_outdate, settle_consistent,
-		outdate_instead_of_consistent, consume_got_stable,
-		follow_diskless_primary, distrust_peer, distrust_older_peer,
-		set_peer_replication, set_replication,
+		no_consistent_for_84, initial_source_for_84, clamp_disks,
+		cancel_peer_detach, upgrade_outdated_disk, undo_outdate,
+		settle_consistent, outdate_instead_of_consistent,
+		keep_disk_fenced, consume_got_stable, follow_diskless_primary,
+		distrust_peer, distrust_older_peer, set_peer_replication,
+		set_replication,
 	};
 	unsigned int i;
 
@@ -764,12 +822,10 @@ static void consistent_after_lost_primary(const struct rule_ctx *at)
 	unsigned int c;
 
 	if (at->dev->new.disk != DRBD_D_UP_TO_DATE ||
-	    s->old.role != DRBD_ROLE_SECONDARY)
+	    s->old.role != DRBD_ROLE_SECONDARY || drbd_state_peer_is_primary(s))
 		return;
 	for (c = 0; c < s->nconn; c++) {
-		if (s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY)
-			return;
-		if (s->conn[c].protocol > DRBD_PROTO_84_MAX &&
+		if (!drbd_state_conn_is_84(&s->conn[c]) &&
 		    drbd_state_lost_primary(&s->conn[c], at->flags))
 			lost = true;
 	}
@@ -791,10 +847,11 @@ static u64 far_members(const struct drbd_state_vector *s)
 }
 
 /*
- * A lost disk may keep quorum through the same tiebreaker, or through the peer
- * that lends it to this diskless node, and could take over without the next
- * writes. The "lost-peer" transaction outdates it, and the "primary-resume" one
- * that follows proves that this has arrived.
+ * A lost peer may keep quorum through the same tiebreaker, or together with the
+ * peer whose quorum this diskless node relies on. It could then be promoted
+ * without having the next writes, so suspend I/O. The "lost-peer" two-phase
+ * commit outdates it, and the "primary-resume" one that follows proves that the
+ * first was delivered.
  */
 static void hold_for_lost_voter(const struct rule_ctx *at)
 {
@@ -841,13 +898,13 @@ static void suspend_without_data(struct drbd_state_vector *s)
 	s->new.susp_nod = s->new.resume_held;
 }
 
-/* Is it certain that no disk has missed a write so far? */
+/* Is it certain that no disk has missed a write of this Primary? */
 static bool no_write_missed(const struct drbd_state_vector *s, unsigned int d)
 {
 	const struct drbd_state_pd *pd;
 
 	drbd_state_for_each_pd(s, d, pd) {
-		if (pd->oos_bits)
+		if (pd->oos_bits && !s->unwritten)
 			return false;
 	}
 	return s->dev[d].idle && s->dev[d].new.disk == DRBD_D_UP_TO_DATE;
@@ -984,7 +1041,7 @@ static enum drbd_rv check_promotion(const struct drbd_state_vector *s)
 			return DRBD_SS_TWO_PRIMARIES;
 		/* Writes of a lost 8.4 Primary may still be in flight here. */
 		if (conn->old.lost_primary_notice &&
-		    conn->protocol <= DRBD_PROTO_84_MAX)
+		    drbd_state_conn_is_84(conn))
 			return DRBD_SS_IN_TRANSIENT_STATE;
 	}
 	if (any_handshake_running(s))
@@ -1109,7 +1166,8 @@ static bool exposed_data_ambiguous(const struct check_ctx *at)
 
 /*
  * A node that has missed both the promotion and the new UUID of a lost Primary
- * stays UpToDate until it compares with a peer that got them.
+ * is still UpToDate until it compares UUIDs with a peer that got them. It must
+ * not be promoted in between.
  */
 static bool peer_has_newer_generation(const struct check_ctx *at)
 {
@@ -1166,16 +1224,17 @@ static enum drbd_rv check_single_negotiating(const struct check_ctx *at)
 
 static bool needs_fencing(const struct check_ctx *at, enum drbd_state_when when)
 {
-	const struct drbd_pd_vals *pd = drbd_state_pd_vals(at->pd, when);
+	const struct drbd_pd_vals *pd = drbd_state_vals(at->pd, when);
 
-	return drbd_state_res_vals(at->s, when)->role == DRBD_ROLE_PRIMARY &&
+	return drbd_state_vals(at->s, when)->role == DRBD_ROLE_PRIMARY &&
 	       pd->repl < DRBD_R_ESTABLISHED && pd->disk > DRBD_D_OUTDATED;
 }
 
 static enum drbd_rv check_peer_fenced(const struct check_ctx *at)
 {
-	/* A detached disk cannot be outdated; it is fenced afterwards. */
+	/* A detached disk cannot be outdated; fence it after the disconnect. */
 	if (at->pd->old.disk == DRBD_D_DISKLESS &&
+	    at->conn->new.cstate < DRBD_C_CONNECTED &&
 	    at->s->old.role == DRBD_ROLE_PRIMARY)
 		return DRBD_SS_SUCCESS;
 	if (at->conn->fencing >= DRBD_FENCING_RESOURCE_ONLY &&
@@ -1189,7 +1248,7 @@ static enum drbd_rv check_connected_outdate(const struct check_ctx *at)
 	if (at->dev->old.disk > DRBD_D_OUTDATED &&
 	    at->dev->new.disk == DRBD_D_OUTDATED &&
 	    (!drbd_state_may_be_outdated(at->s, at->d) ||
-	     (at->conn->protocol <= DRBD_PROTO_84_MAX &&
+	     (drbd_state_conn_is_84(at->conn) &&
 	      at->pd->new.repl == DRBD_R_ESTABLISHED)))
 		return DRBD_SS_CONNECTED_OUTDATES;
 	return DRBD_SS_SUCCESS;
@@ -1240,6 +1299,11 @@ static enum drbd_rv check_full_sync_source(const struct check_ctx *at)
 	if (!repl_starts_sync(at->pd->new.repl) ||
 	    at->pd->old.repl == at->pd->new.repl)
 		return DRBD_SS_SUCCESS;
+	/* An 8.4 peer would take the source for UpToDate, whatever it holds. */
+	if (drbd_state_conn_is_84(at->conn) &&
+	    at->dev->new.disk == DRBD_D_INCONSISTENT &&
+	    at->pd->new.disk == DRBD_D_INCONSISTENT)
+		return DRBD_SS_NO_UP_TO_DATE_DISK;
 	if (at->pd->new.repl == DRBD_R_STARTING_SYNC_T)
 		swap(source, target);
 	return target == DRBD_D_UP_TO_DATE && source <= DRBD_D_OUTDATED ?
@@ -1335,7 +1399,7 @@ static bool twopc_for_attach(const struct drbd_state_vector *s, unsigned int d)
 	for (c = 0; c < s->nconn; c++) {
 		if (s->conn[c].old.cstate != DRBD_C_CONNECTED)
 			continue;
-		if (s->conn[c].protocol < 110)
+		if (drbd_state_conn_is_84(&s->conn[c]))
 			return false;
 		if (drbd_state_pd(s, d, c)->old.disk > DRBD_D_DISKLESS)
 			peer_disk = true;

@@ -68,7 +68,7 @@ void drbd_state_cluster_wide(const struct drbd_state_vector *s,
 #define DRBD_EFFECTS_MAX(ndev, nconn)	(32 * ((ndev) + 1) * ((nconn) + 1))
 
 /* Values of drbd_effect.arg */
-#define DRBD_EFFECT_GOT_STABLE	1	/* say that we became stable */
+#define DRBD_EFFECT_GOT_STABLE	1	/* set DRBD_UUID_FLAG_GOT_STABLE */
 
 /* Actions that a state change triggers */
 enum drbd_effect_kind {
@@ -79,7 +79,7 @@ enum drbd_effect_kind {
 	 * writes of this Primary
 	 */
 	DRBD_DO_FLUSH_PEER_ACK,
-	/* reset what the previous resync has left behind */
+	/* reset the per-resync flags in &struct drbd_resync */
 	DRBD_DO_CLEAR_SYNC_MARKS,
 	DRBD_DO_FLUSH_ROUND,	/* start a flush round for a resync as target */
 	/* expect flush acks via a Primary; arg: node mask */
@@ -93,7 +93,8 @@ enum drbd_effect_kind {
 	DRBD_DO_RESYNC_PAUSED,	/* freeze the progress marks */
 	/* initialize the counters from the bitmap weight */
 	DRBD_DO_RESYNC_INIT,
-	DRBD_DO_RESYNC_UNSTABLE, /* it can no longer make the disk UpToDate */
+	/* the running resync can no longer make the disk UpToDate */
+	DRBD_DO_RESYNC_UNSTABLE,
 	/* set that Primary's unacked writes out of sync */
 	DRBD_DO_PEER_WRITES_OOS,
 	DRBD_DO_MD_DIRTY,
@@ -114,10 +115,7 @@ enum drbd_effect_kind {
 	DRBD_DO_LOST_PEER_TWOPC,
 	DRBD_DO_PRIMARY_RESUME_TWOPC,
 	DRBD_DO_RELEASE_UUIDS,	/* clear handshake_running of all peers */
-	/*
-	 * clear the peer's bitmap UUID and slot, if the current UUIDs are still
-	 * equal
-	 */
+	/* clear the peer's bitmap UUID and slot if it has our current UUID */
 	DRBD_DO_CLEAR_BITMAP,
 	DRBD_DO_SEND_UUIDS,	/* arg may be DRBD_EFFECT_GOT_STABLE */
 	DRBD_DO_SEND_SIZES,

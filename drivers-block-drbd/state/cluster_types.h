@@ -113,6 +113,7 @@ struct drbd_twopc_reply {
 	u64 reachable_nodes; /* nodes that take part */
 	u64 primary_nodes; /* Primaries; in a resize, those with a disk */
 	u64 weak_nodes;	/* complement of the neighbors of a Primary with data */
+	u64 incapable;	/* those of @primary_nodes known to have no data */
 	u64 max_size;	/* largest size that all nodes allow, in sectors */
 };
 
@@ -267,6 +268,7 @@ struct drbd_twopc_apply {
 	bool recalc; /* recompute quorum even if nothing else changes */
 	/* outdate the local disks: there is a Primary that is not a neighbor */
 	bool outdate;
+	bool far_primary; /* there is one, even if it does not outdate them */
 	/*
 	 * there is no such Primary; make Consistent disks UpToDate unless
 	 * reconciliation is pending

@@ -77,14 +77,14 @@ struct drbd_peer_device *drbd_peer_device_find(struct drbd_connection *conn,
 struct drbd_connection *drbd_connection_next(struct drbd_resource *res,
 					     struct drbd_connection *prev)
 {
-	unsigned long index = prev ? prev->node_id + 1 : 0;
+	unsigned long index, start = prev ? prev->node_id + 1 : 0;
 	struct drbd_connection *conn;
 
 	rcu_read_lock();
-	conn = xa_find(&res->connections, &index, ULONG_MAX, XA_PRESENT);
-	while (conn && !kref_get_unless_zero(&conn->refs))
-		conn = xa_find_after(&res->connections, &index, ULONG_MAX,
-				     XA_PRESENT);
+	xa_for_each_start(&res->connections, index, conn, start) {
+		if (kref_get_unless_zero(&conn->refs))
+			break;
+	}
 	rcu_read_unlock();
 	if (prev)
 		drbd_connection_put(prev);
@@ -98,14 +98,14 @@ struct drbd_connection *drbd_connection_next(struct drbd_resource *res,
 struct drbd_peer_device *drbd_peer_device_next(struct drbd_connection *conn,
 					       struct drbd_peer_device *prev)
 {
-	unsigned long index = prev ? prev->dev->volume + 1 : 0;
+	unsigned long index, start = prev ? prev->dev->volume + 1 : 0;
 	struct drbd_peer_device *pd;
 
 	rcu_read_lock();
-	pd = xa_find(&conn->peer_devices, &index, ULONG_MAX, XA_PRESENT);
-	while (pd && !kref_get_unless_zero(&pd->refs))
-		pd = xa_find_after(&conn->peer_devices, &index, ULONG_MAX,
-				   XA_PRESENT);
+	xa_for_each_start(&conn->peer_devices, index, pd, start) {
+		if (kref_get_unless_zero(&pd->refs))
+			break;
+	}
 	rcu_read_unlock();
 	if (prev)
 		drbd_peer_device_put(prev);

@@ -43,6 +43,8 @@ struct drbd_send_batch;
 struct drbd_reconcile_peer {
 	/* mask of lost nodes for which we have answered the peer */
 	u64 answered;
+	/* mask of Primaries that the peer has lost while we still had them */
+	u64 gaps;
 	/* last lost node of which the peer has more writes than we do */
 	int lost;
 	u64 dagtag;	/* the peer's position in the write stream of @lost */
@@ -154,7 +156,7 @@ struct drbd_incoming {
 	u32 batch_bytes;
 	bool epoch_open;	/* a write came after the last P_BARRIER */
 	bool connected;		/* the connection has reached Connected */
-	/* it has seen a write of protocol A or B; @work reads this too */
+	/* a write of protocol A or B was received; @work reads this too */
 	bool async;
 
 	/* acks to be sent in one piece; protected by &drbd_outgoing.acking */
@@ -248,16 +250,19 @@ struct drbd_online_verify {
 	bool over;		/* no more requests will follow */
 };
 
-/* A pass over the bits that are left for an UpToDate peer; see verify.c */
+/*
+ * A recheck compares the blocks that are still marked out of sync between two
+ * UpToDate disks, and clears the bits of equal ones; see resync/verify.c.
+ */
 struct drbd_recheck {
 	struct drbd_rs *rs;	/* the request in progress, or NULL */
-	u64 bit;		/* where to go on; DRBD_BM_NONE after the end */
-	unsigned long due;	/* when to go on, in jiffies */
-	bool again;		/* a write or lack of memory was in the way */
+	u64 bit;		/* next bit; DRBD_BM_NONE after the end */
+	unsigned long due;	/* time of the next request, in jiffies */
+	bool again;		/* a block was skipped: busy, or no memory */
 	bool differs;		/* a resync is needed */
 	bool unsettled;		/* a read has failed or differed in this pass */
-	u8 repeats;		/* of the pass, because of that */
-	bool served;		/* see drbd_probe_source() */
+	u8 repeats;		/* passes repeated because of @unsettled */
+	bool served;		/* the read of drbd_probe_source() succeeded */
 };
 
 /*
@@ -359,7 +364,8 @@ struct drbd_resync {
 	bool exchanged;		/* we became the source from WFBitMapS */
 	struct drbd_online_verify verify;
 	struct drbd_recheck recheck;
-	bool lacks;	/* bits may be from P_OUT_OF_SYNC: the peer has more */
+	/* the peer sent P_OUT_OF_SYNC: where bits are set, its data is newer */
+	bool lacks;
 };
 
 /**
@@ -369,6 +375,8 @@ struct drbd_resync {
  * @res: the resource, referenced
  * @node_id: peer node id
  * @unregistered: being deleted; protected by &drbd_resource.conf
+ * @announced: between its create and destroy events; protected by
+ *   &drbd_resource.notify
  * @flags: DRBD_CONN_*
  * @conf: options; written with &drbd_resource.conf and the state lock held
  * @transport: transport instance
@@ -419,6 +427,7 @@ struct drbd_connection {
 	struct drbd_resource *res;
 	int node_id;
 	bool unregistered;
+	bool announced;
 	unsigned long flags;
 	struct drbd_net_conf conf;
 	struct drbd_transport *transport;
@@ -476,17 +485,18 @@ struct drbd_connection {
  * @uuids_valid: @uuids is valid
  * @told: UUIDs last sent to the peer
  * @told_valid: @told is valid
- * @attach_untold: either side began to attach since we last sent UUIDs
+ * @attach_untold: either side began to attach since @told was sent
  * @told_disk: our disk state in the last P_STATE, set before that is sent;
  *   written under @state_mutex instead
  * @sent_disk: the same, but set once the P_STATE is in the data stream
  * @told_primary: the last P_STATE sent said that we are Primary; under
  *   @state_mutex instead
  * @sizes_primary: @told_primary when the last P_SIZES was sent
- * @questions: UUIDs sent on becoming stable that the peer has not answered yet
+ * @questions: unanswered UUID packets with DRBD_UUID_FLAG_GOT_STABLE
  * @quorate: the peer reported that it has quorum
  * @state: state last received from the peer
  * @last_conn: connection or replication state in the last P_STATE received
+ * @reannounced: P_SYNC_PARAM came since that P_STATE, while not Off
  * @sizes: last P_SIZES received from the peer
  * @sizes_valid: @sizes was received on this connection
  * @sizes_count: number of its P_SIZES that have been acted on
@@ -497,17 +507,22 @@ struct drbd_connection {
  * @grown: P_SIZES grew the device, and no resync with the peer has started
  *   since
  * @claim_later: ask drbd_uuid_claims_newer() again once the peer is stable
+ * @no_claim: handshake: our bits for the peer are left to a recheck
  * @catches_up: the resync from the peer is a reconciliation resync
  * @unreconciled: another volume prevented reconciliation after losing a Primary
  * @detect_due: check for resyncs that finished while the peer was disconnected
  * @consider_resync: compare UUIDs when the peer's state arrives
  * @degraded: the peer was already lost before we, then Primary, restarted
+ * @ahead_of: our current UUID when the peer's last P_CURRENT_UUID arrived, if
+ *   that had an unknown UUID and no P_STATE has said Primary since; else 0
  * @missed: handshake: which side missed the end of a resync
  * @hs_state: handshake: the peer's state has arrived
  * @hs_uuids: handshake: the peer's UUIDs have arrived
  * @hs_outdate: handshake: our disk becomes Outdated on commit
  * @hs_superseded: handshake: the peer has newer data; valid until the next
  *   handshake
+ * @notified: handshake: the DRBD_HS_* notices whose helpers have run since the
+ *   connection was last Connected or StandAlone
  * @logged: resync strategy last logged
  * @hs_disk: handshake: the peer's disk state
  * @hs: handshake: result of the UUID comparison
@@ -542,6 +557,7 @@ struct drbd_peer_device {
 	bool quorate;
 	struct drbd_wire_state state;
 	u8 last_conn;
+	bool reannounced;
 	struct drbd_wire_sizes sizes;
 	bool sizes_valid;
 	unsigned int sizes_count;
@@ -551,16 +567,19 @@ struct drbd_peer_device {
 	bool size_pinned;
 	bool grown;
 	bool claim_later;
+	bool no_claim;
 	bool catches_up;
 	bool unreconciled;
 	bool detect_due;
 	bool consider_resync;
 	bool degraded;
+	u64 ahead_of;
 	enum drbd_missed_end missed;
 	bool hs_state;
 	bool hs_uuids;
 	bool hs_outdate;
 	bool hs_superseded;
+	unsigned int notified;
 	enum drbd_strategy logged;
 	enum drbd_disk hs_disk;
 	struct drbd_handshake_result hs;

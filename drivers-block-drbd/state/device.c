@@ -94,14 +94,14 @@ struct drbd_log_object drbd_log_minor(u32 minor)
 struct drbd_device *drbd_device_next(struct drbd_resource *res,
 				     struct drbd_device *prev)
 {
-	unsigned long index = prev ? prev->volume + 1 : 0;
+	unsigned long index, start = prev ? prev->volume + 1 : 0;
 	struct drbd_device *dev;
 
 	rcu_read_lock();
-	dev = xa_find(&res->devices, &index, ULONG_MAX, XA_PRESENT);
-	while (dev && !kref_get_unless_zero(&dev->refs))
-		dev = xa_find_after(&res->devices, &index, ULONG_MAX,
-				    XA_PRESENT);
+	xa_for_each_start(&res->devices, index, dev, start) {
+		if (kref_get_unless_zero(&dev->refs))
+			break;
+	}
 	rcu_read_unlock();
 	if (prev)
 		drbd_device_put(prev);
@@ -155,4 +155,5 @@ void drbd_device_reset_sectors(struct drbd_device *dev)
 	for_each_possible_cpu(cpu)
 		per_cpu_ptr(dev->reads, cpu)->sectors = 0;
 	memset(dev->sectors, 0, sizeof(dev->sectors));
+	dev->busy_at = 0;
 }

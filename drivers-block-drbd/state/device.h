@@ -46,6 +46,7 @@ struct drbd_actlog {
 	struct mutex commit;	/* serializes transactions; protects the rest */
 	struct drbd_al_ring ring;	/* on-disk layout */
 	struct drbd_al_plan plan;	/* the transaction being written */
+	bool started;		/* there was a transaction since the attach */
 	bool durable;		/* the ring is on stable storage */
 	int error;		/* of a transaction; no other one follows */
 	struct work_struct work;	/* writes transactions */
@@ -65,7 +66,7 @@ struct drbd_io_state {
 	u64 stale;		/* all nodes except the UpToDate peers */
 	u64 send_data;		/* peers that get the data of a write */
 	u64 send_oos;		/* peers that get P_OUT_OF_SYNC instead */
-	u64 unaware;		/* sync targets that new requests wait for */
+	u64 unaware;		/* see drbd_target_unaware() */
 };
 
 /* Per-CPU counters of the reads that bypass the state lock */
@@ -83,6 +84,8 @@ struct drbd_read_counters {
  * @minor: minor number of the block device
  * @volume: volume number within the resource
  * @unregistered: being deleted
+ * @announced: between its create and destroy events; protected by
+ *   &drbd_resource.notify
  * @disk: the DRBD block device
  * @conf: device options
  * @disk_conf: disk options; written under [S]
@@ -108,7 +111,7 @@ struct drbd_read_counters {
  * @uuids: UUID set [S]
  * @exposed: data generation started while diskless [S]
  * @exposed_later: UUID to expose when the two-phase commit ends, or 0 [S]
- * @seen_by_peer: UUID that a diskless peer has moved on to, or 0 [S]
+ * @seen_by_peer: newer current UUID that a diskless peer has exposed, or 0 [S]
  * @generation: held until a new current UUID is on disk and sent to the peers;
  *   also taken to keep the current UUID from changing
  * @generating: a new current UUID is not yet on disk and sent [S]
@@ -139,28 +142,32 @@ struct drbd_read_counters {
  * @waiting: bios waiting for admission [S]
  * @refused: bios that a peer refused while it counted as UpToDate [S]
  * @refused_work: moves @refused to @waiting
- * @crash_owed: peers that may differ because we crashed as Primary [S]
+ * @crash_owed: mask of peers that may differ because we crashed as Primary [S]
  * @orphaned: peers that may lack writes of a lost Primary [S]
  * @write_failed: peers that may differ in a write that has failed here [S]
- * @synced: peers that may lack data we got by resync or wrote as Primary, or
- *	in which a recheck has found a difference [S]
- * @relays: resyncs in a row that added to @synced, without a new cause [S]
+ * @synced: peers that need a resync from us despite an equal current UUID: they
+ *   may lack data that we got by resync or wrote as Primary, or a recheck (see
+ *   &struct drbd_recheck) has found a difference [S]
+ * @relays: consecutive resyncs as target that added to @synced; limited, or a
+ *   ring of nodes would pass on the same writes forever [S]
  * @left_out: in-sync peers that a P_PEER_ACK omitted since the last new current
  *   UUID [S]
- * @forgotten: nodes whose acks may be those of a disk that was replaced, until
- *   they resync from us or are in sync [S]
- * @doubted: absent nodes that another disk may have met without us [S]
- * @settled: peers to which we claimed newer data on becoming stable, see
- *   &struct drbd_uuid_flag_input
+ * @forgotten: nodes removed by forget-peer; peer acks may name a replaced disk,
+ *   so ignore that until they resync from us or are in sync [S]
+ * @doubted: disconnected nodes that a third node may have made UpToDate without
+ *   our knowledge; quorum does not rely on them being Outdated [S]
+ * @settled: peers that we told to resync from us on becoming stable, see
+ *   drbd_uuid_claims_newer() [S]
  * @ask_work: requests a resync that neither side has started
  * @asked: attempts of @ask_work since the disk was last good [S]
  * @outdated: the admin has asked for the disk to be Outdated
  * @last_good: current UUID when the disk ceased to be Consistent or better [S]
- * @rivals: nodes that may have newer data than @last_good, and this one; 0 if
- *   one does, or if that is not known [S]
- * @blank: peers that have been connected with an empty disk ever since ours was
- *   good [S]
- * @partial: per node, the generation for which its bitmap is incomplete [S]
+ * @rivals: this node, and those that drbd_disk_is_newest() compares it with;
+ *   0 once one of them may have newer data than @last_good [S]
+ * @blank: peers that have stayed connected with freshly created metadata since
+ *   our disk was last Consistent or better [S]
+ * @partial: by node id, the bitmap UUID at the time that bits were cleared in
+ *   its slot; see drbd_bm_partial_nodes() [S]
  * @suspended: nesting count of internal suspensions, which block admission [S]
  * @read_left: peers not yet used in this round of remote reads [S]
  * @read_toggle: alternates local and remote reads for round-robin [S]
@@ -192,6 +199,7 @@ struct drbd_device {
 	u32 minor;
 	int volume;
 	bool unregistered;
+	bool announced;
 	struct gendisk *disk;
 	struct drbd_device_conf conf;
 	struct drbd_disk_conf disk_conf;

@@ -108,6 +108,7 @@ static bool lost_peer_data(const struct drbd_state_pd *pd)
 		pd->new.disk == DRBD_D_UNKNOWN);
 }
 
+/* A peer connects without good data, and has no bitmap UUID yet. */
 static bool returns_without_data(const struct drbd_state_pd *pd)
 {
 	return pd->old.disk == DRBD_D_UNKNOWN && !pd->bitmap_uuid &&
@@ -150,8 +151,9 @@ static bool peer_passed_on_error(const struct drbd_state_pd *pd)
 }
 
 /*
- * The peer has caught up, but with the generation of another Primary, so
- * distrust_peer() keeps our writes from it. No bitmap UUID may record that.
+ * The peer has finished a resync, but has the current UUID of another Primary.
+ * distrust_peer() has made it Consistent, so it will miss our writes, and there
+ * may be no bitmap UUID for it yet.
  */
 static bool peer_distrusted(const struct drbd_state_dev *dev,
 			    const struct drbd_state_pd *pd)
@@ -176,17 +178,17 @@ static bool peer_wants_new_uuid(const struct drbd_state_vector *s,
 	    (drbd_state_has_good_data(s, d, DRBD_OLD) ||
 	     drbd_state_has_good_data(s, d, DRBD_NEW)))
 		return true;
-	if (primary && s->conn[c].protocol >= 110 &&
+	if (primary && !drbd_state_conn_is_84(&s->conn[c]) &&
 	    (peer_passed_on_error(pd) || peer_distrusted(&s->dev[d], pd)) &&
 	    drbd_state_has_good_data(s, d, DRBD_NEW))
 		return true;
 	/* An 8.4 peer stays UpToDate until it gets our reply to its request. */
-	if (primary && s->conn[c].protocol < 110 &&
+	if (primary && drbd_state_conn_is_84(&s->conn[c]) &&
 	    pd->old.repl == DRBD_R_ESTABLISHED &&
 	    pd->new.repl == DRBD_R_STARTING_SYNC_S)
 		return true;
 	/* A Secondary rotates it for an 8.4 Primary that lost its disk. */
-	if (s->conn[c].protocol < 110 &&
+	if (drbd_state_conn_is_84(&s->conn[c]) &&
 	    s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY &&
 	    lost_peer_data(pd) && good)
 		return true;
@@ -204,8 +206,9 @@ static bool own_disk_recovers(const struct drbd_state_vector *s, unsigned int d)
 }
 
 /*
- * With on-io-error pass_on. The metadata may not get to say Inconsistent, and
- * after a crash this disk would then be the source.
+ * The local disk has become Inconsistent through on-io-error pass_on. Writing
+ * that to the metadata may fail too. Without a new UUID on the peers, this disk
+ * would then be the sync source after a crash.
  */
 static bool own_disk_passed_on_error(const struct drbd_state_vector *s,
 				     unsigned int d)
@@ -283,7 +286,7 @@ static void stage_dev(struct drbd_state_vector *s, unsigned int d,
 
 /*
  * A node that stays Primary created the latest data generation itself. The UUID
- * last reported by a peer that stayed connected may predate it. Next to another
+ * last reported by a peer that stayed connected may predate it. With a second
  * Primary, that is only certain if the peer lacks the UUID of the local disk.
  */
 static bool peer_uuid_may_be_stale(const struct drbd_state_vector *s,
@@ -555,10 +558,14 @@ static bool primary_returns(const struct drbd_state_vector *s)
 	return false;
 }
 
+/*
+ * Once the last reconciliation resync has ended or become unnecessary, a
+ * "lost-peer" two-phase commit can make the Consistent disks UpToDate.
+ */
 static void stage_reconciliation(struct drbd_state_vector *s,
 				 struct drbd_effects *list)
 {
-	bool discharged = false, consistent = false;
+	bool finished = false, consistent = false;
 	bool back = primary_returns(s);
 	unsigned int i;
 
@@ -569,20 +576,20 @@ static void stage_reconciliation(struct drbd_state_vector *s,
 
 		if (back && pd->new.reconcile_owed) {
 			pd->new.reconcile_owed = false;
-			discharged = true;
+			finished = true;
 		}
 		if (!ended && !becomes_source(pd))
 			continue;
 		/* drbd_state_sanitize() may have cleared the new copy. */
 		if (pd->new.reconcile_owed || pd->old.reconcile_running)
-			discharged = true;
+			finished = true;
 		pd->new.reconcile_owed = false;
 		pd->new.reconcile_running = false;
 	}
 	for (i = 0; i < s->ndev; i++)
 		consistent = consistent ||
 			     s->dev[i].new.disk == DRBD_D_CONSISTENT;
-	if (discharged && consistent && !drbd_state_hold_active(s))
+	if (finished && consistent && !drbd_state_hold_active(s))
 		effect_add(list, DRBD_DO_LOST_PEER_TWOPC);
 }
 
@@ -846,7 +853,7 @@ static void after_attach_or_bitmap_exchange(const struct after_ctx *at)
 {
 	const struct drbd_dev_vals *old = &at->dev->old, *new = &at->dev->new;
 	/* An 8.4 peer compares UUIDs when it sees one of these states. */
-	bool tell_84 = at->conn->protocol <= DRBD_PROTO_84_MAX &&
+	bool tell_84 = drbd_state_conn_is_84(at->conn) &&
 		       at->pd->old.repl == DRBD_R_ESTABLISHED &&
 		       (repl_enters(at, DRBD_R_WF_BITMAP_S) ||
 			repl_enters(at, DRBD_R_WF_BITMAP_T));
@@ -880,10 +887,14 @@ static void after_resync_dependents(const struct after_ctx *at)
 	unsigned int new = resync_reasons(&at->pd->new);
 	bool ends = drbd_repl_in_resync(at->pd->old.repl) &&
 		    !drbd_repl_in_resync(at->pd->new.repl);
+	/* An Inconsistent source does not count for max_parallel_resyncs. */
+	bool recount = drbd_repl_is_source(at->pd->old.repl) &&
+		       (at->dev->old.disk == DRBD_D_INCONSISTENT) !=
+		       (at->dev->new.disk == DRBD_D_INCONSISTENT);
 
 	if (new & ~old)
 		after_add(at, DRBD_DO_SUSPEND_DEPENDANTS);
-	if ((old & ~new) || ends)
+	if ((old & ~new) || ends || recount)
 		after_add(at, DRBD_DO_RESUME_NEXT);
 }
 
@@ -939,6 +950,11 @@ static bool must_send_state(const struct after_ctx *at)
 	 */
 	if (old->repl == DRBD_R_ESTABLISHED && new->repl == DRBD_R_WF_SYNC_UUID)
 		return false;
+	/* 8.4 would compare UUIDs if this overtook the reply to its request. */
+	if (drbd_state_conn_is_84(at->conn) &&
+	    repl_enters(at, DRBD_R_STARTING_SYNC_S) &&
+	    disk_enters(at, DRBD_D_UP_TO_DATE))
+		return false;
 	if (drbd_repl_in_resync(new->repl) && !drbd_repl_in_resync(old->repl))
 		return true;
 	if (suspension_changed(at) || old->repl == DRBD_R_OFF ||
@@ -975,8 +991,9 @@ static void after_send_state(const struct after_ctx *at)
 }
 
 /*
- * A Primary without a good disk expects a sync target to end up with its new
- * UUID, whatever that one reports while Inconsistent; see drbd_uuid_store().
+ * A Primary without a good disk assumes that a sync target ends up with its new
+ * UUID, and ignores what it reports while Inconsistent; see drbd_uuid_store().
+ * If the resync only ends in Outdated, tell it the actual UUID.
  */
 static void after_missed_new_uuid(const struct after_ctx *at)
 {
@@ -1209,7 +1226,7 @@ enum drbd_fencing_end drbd_state_fencing_end(const struct drbd_state_vector *s,
 
 	for (d = 0; d < s->ndev; d++) {
 		const struct drbd_pd_vals *pd =
-			drbd_state_pd_vals(drbd_state_pd(s, d, c), when);
+			drbd_state_vals(drbd_state_pd(s, d, c), when);
 
 		outdated = outdated && pd->disk <= DRBD_D_OUTDATED;
 		back = back && pd->repl >= DRBD_R_ESTABLISHED;
@@ -1240,9 +1257,10 @@ static void after_fencing_ended(const struct after_ctx *top)
 	after_add(&at, DRBD_DO_CLEAR_SUSP_FEN);
 }
 
+/* Call unfence-peer once all disks on both nodes have become UpToDate. */
 static void after_unfence_peer(const struct after_ctx *at)
 {
-	bool all = at->s->ndev, news = false;
+	bool all = at->s->ndev, changed = false;
 	unsigned int d;
 
 	for (d = 0; d < at->s->ndev; d++) {
@@ -1250,9 +1268,9 @@ static void after_unfence_peer(const struct after_ctx *at)
 
 		all = all && at->s->dev[d].new.disk == DRBD_D_UP_TO_DATE &&
 		      pd->new.disk == DRBD_D_UP_TO_DATE;
-		news = news || pd->old.disk != DRBD_D_UP_TO_DATE;
+		changed = changed || pd->old.disk != DRBD_D_UP_TO_DATE;
 	}
-	if (all && news && at->conn->fencing != DRBD_FENCING_DONT_CARE)
+	if (all && changed && at->conn->fencing != DRBD_FENCING_DONT_CARE)
 		after_add(at, DRBD_DO_HELPER_UNFENCE);
 }
 
@@ -1281,9 +1299,27 @@ static bool diskless_primary_demoted(const struct drbd_state_vector *s,
 	return false;
 }
 
+/* Has a disk lost the quorum that a Diskless Primary relies on? */
+static bool diskless_primary_loses_vote(const struct drbd_state_vector *s,
+					unsigned int d)
+{
+	unsigned int c;
+
+	if (!s->dev[d].old.have_quorum || s->dev[d].new.have_quorum ||
+	    s->dev[d].new.disk < DRBD_D_INCONSISTENT)
+		return false;
+	for (c = 0; c < s->nconn; c++) {
+		if (s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY &&
+		    drbd_state_pd(s, d, c)->new.disk == DRBD_D_DISKLESS)
+			return true;
+	}
+	return false;
+}
+
 /*
  * A disk may become UpToDate, or members that are not directly connected may
- * have to be outdated.
+ * have to be outdated. Or the transaction has to follow the P_STATE that
+ * reports a loss of quorum; see twopc_vote_too_early().
  */
 static bool needs_lost_peer_twopc(const struct drbd_state_vector *s)
 {
@@ -1292,6 +1328,8 @@ static bool needs_lost_peer_twopc(const struct drbd_state_vector *s)
 	for (d = 0; d < s->ndev; d++) {
 		if (s->dev[d].new.disk == DRBD_D_CONSISTENT &&
 		    diskless_primary_demoted(s, d))
+			return true;
+		if (diskless_primary_loses_vote(s, d))
 			return true;
 		if (s->dev[d].old.disk == DRBD_D_UP_TO_DATE &&
 		    s->dev[d].new.disk == DRBD_D_CONSISTENT)

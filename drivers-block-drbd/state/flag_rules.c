@@ -89,6 +89,9 @@ static u32 md_primary_flags(u32 flags, const struct drbd_state_vector *s,
 	else if (!(peers && s->peer_requests) && !s->own_writes &&
 		 (graceful || dev->disk >= DRBD_D_INCONSISTENT))
 		flags &= ~DRBD_MDF_PRIMARY_IND;
+	/* Without a log, only a full resync finds writes still in flight. */
+	if (s->dev[d].unlogged_writes)
+		graceful = false;
 	return md_assign_flag(flags, DRBD_MDF_CRASHED_PRIMARY,
 			      dev->crashed_primary ||
 			      (primary && !graceful && !s->dev[d].md_v08));

@@ -20,6 +20,7 @@ enum drbd_write_order {
 /* Position in this node's write stream */
 struct drbd_dagtag {
 	u64 now;		/* dagtag of the newest write */
+	u64 promoted;		/* position at the last promotion */
 	u64 attach_from;	/* position before an attach advanced it */
 	/* position taken from the metadata; no write lies in between */
 	u64 attach_to;

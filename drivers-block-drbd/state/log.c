@@ -86,7 +86,7 @@ static const char *log_words_str(struct seq_buf *list)
 static const char *log_susp_io(const struct drbd_state_vector *s,
 			       enum drbd_state_when when, struct seq_buf *list)
 {
-	const struct drbd_res_vals *v = drbd_state_res_vals(s, when);
+	const struct drbd_res_vals *v = drbd_state_vals(s, when);
 
 	log_word(list, v->susp_user, "user");
 	log_word(list, v->susp_nod, "no-disk");

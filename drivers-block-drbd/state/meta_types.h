@@ -101,6 +101,8 @@ struct drbd_bitmap {
 	/* slots not emptied since the device grew; never cleared as obsolete */
 	u32 grown;
 	u32 rechecked;	/* slots in which nothing was set since a recheck began */
+	/* per slot, the peers whose writes have set bits since it was empty */
+	u32 writers[DRBD_BM_SLOTS_MAX];
 };
 
 /* Number of unconfirmed generations that are remembered */
@@ -213,10 +215,13 @@ struct drbd_uuids {
 	u64 current_uuid;	/* identifies the data on the local disk */
 	/* identifies the data last exposed to applications; not persistent */
 	u64 exposed;
-	/* @current_uuid when others may last have passed it on unseen */
+	/*
+	 * @current_uuid at the last attach, reconnect or forget-peer; other
+	 * nodes may have resynced that generation without our knowledge
+	 */
 	u64 attached;
 	/*
-	 * an unused generation that was given up, or 0; other nodes may still
+	 * an unused generation that was reverted, or 0; other nodes may still
 	 * have it, so it enters the history with the next @current_uuid
 	 */
 	u64 abandoned;
@@ -251,6 +256,8 @@ struct drbd_peer_uuids {
  * UUID on demotion. The after-sb-0pri policies use it to order two Primaries.
  */
 #define DRBD_UUID_PRIMARY	1ULL
+/* Current UUID of freshly created metadata */
+#define DRBD_UUID_JUST_CREATED	4ULL
 
 /* Compare two UUIDs, ignoring the Primary bit. */
 static inline bool drbd_uuid_equal(u64 a, u64 b)

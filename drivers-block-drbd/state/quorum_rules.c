@@ -138,7 +138,7 @@ enum drbd_vote drbd_quorum_vote(const struct drbd_quorum_self *self,
 	}
 	if (intentional)
 		return DRBD_VOTE_MISSING;
-	/* Without a bitmap, there is no telling whether it has caught up. */
+	/* A diskless node cannot tell whether it has been resynced since. */
 	if (node->configured && node->disk <= DRBD_D_OUTDATED)
 		return node->doubted || diskless ? DRBD_VOTE_QUORUMLESS :
 						   DRBD_VOTE_OUTDATED;
@@ -215,7 +215,14 @@ void drbd_quorum_decide(const struct drbd_quorum_options *options,
 	result->real = result->visible >= result->quorum_at &&
 		       result->up_to_date >= result->redundancy_at;
 	if (!result->real && counts->quorate_peers) {
-		/* Unless the other half needs this very node to break the tie */
+		/*
+		 * A diskless node follows its peers, whose reports may be
+		 * stale. That is harmless if the lost half cannot have quorum
+		 * without this node as its tiebreaker. But two lost voters may
+		 * form a majority with one of our peers while another still
+		 * takes our writes, and of three or more tiebreakers, the
+		 * others are a majority without this node.
+		 */
 		result->borrowed = !quorum_kept_by_tiebreaker(counts, result) ||
 				   counts->votes[DRBD_VOTE_UNKNOWN] > 1 ||
 				   counts->votes[DRBD_VOTE_DISKLESS] +
@@ -223,7 +230,6 @@ void drbd_quorum_decide(const struct drbd_quorum_options *options,
 		result->real = true;
 	}
 	if (!result->real && had_real_quorum &&
-	    options->quorum != DRBD_QUORUM_ALL &&
 	    quorum_kept_by_tiebreaker(counts, result)) {
 		result->by_tiebreaker = true;
 		result->real = true;

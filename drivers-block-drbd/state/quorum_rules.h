@@ -66,7 +66,7 @@ struct drbd_quorum_node {
 	bool exists;		/* metadata: it is known to exist */
 	bool seen;		/* metadata: it has been seen with a disk */
 	bool outdated; /* metadata: its disk was Outdated when last seen */
-	/* it has our generation, and may have become UpToDate again unseen */
+	/* it has our current UUID, and may no longer be Outdated */
 	bool doubted;
 };
 

@@ -3,6 +3,7 @@
  * Resource lookup and references
  */
 
+#include <linux/rbtree.h>
 #include <linux/rwsem.h>
 #include <linux/slab.h>
 #include <linux/string.h>
@@ -16,6 +17,8 @@ const struct drbd_debugfs_ops *drbd_debugfs_ops __ro_after_init;
 DEFINE_MUTEX(drbd_resources_mutex);
 LIST_HEAD(drbd_resources);
 static DECLARE_RWSEM(drbd_names_sem);
+/* The same resources, for lookups: a netlink dump does several per object. */
+static struct rb_root drbd_names = RB_ROOT;
 
 static void drbd_resource_release(struct kref *refs)
 {
@@ -30,6 +33,27 @@ void drbd_resource_put(struct drbd_resource *res)
 	kref_put(&res->refs, drbd_resource_release);
 }
 
+static struct drbd_resource *drbd_name_resource(const struct rb_node *node)
+{
+	return rb_entry(node, struct drbd_resource, name_node);
+}
+
+static int drbd_name_cmp(const void *name, const struct rb_node *node)
+{
+	return strcmp(name, drbd_name_resource(node)->name);
+}
+
+/* Matches every resource that sorts after @name. */
+static int drbd_name_cmp_after(const void *name, const struct rb_node *node)
+{
+	return drbd_name_cmp(name, node) < 0 ? 0 : 1;
+}
+
+static bool drbd_name_less(struct rb_node *a, const struct rb_node *b)
+{
+	return drbd_name_cmp(drbd_name_resource(a)->name, b) < 0;
+}
+
 static void drbd_resource_list_insert(struct drbd_resource *res)
 {
 	struct drbd_resource *next;
@@ -39,6 +63,7 @@ static void drbd_resource_list_insert(struct drbd_resource *res)
 			break;
 	}
 	list_add_tail(&res->link, &next->link);
+	rb_add(&res->name_node, &drbd_names, drbd_name_less);
 }
 
 void drbd_resource_list_add(struct drbd_resource *res)
@@ -53,31 +78,34 @@ void drbd_resource_list_del(struct drbd_resource *res)
 	lockdep_assert_held(&drbd_resources_mutex);
 	guard(rwsem_write)(&drbd_names_sem);
 	list_del(&res->link);
+	rb_erase(&res->name_node, &drbd_names);
 }
 
-/* @name must be unused. The caller also holds @res->conf. */
+/* @name must be unused. The caller also holds @res->conf and @res->notify. */
 void drbd_resource_rename(struct drbd_resource *res, const char *name)
 {
 	lockdep_assert_held(&drbd_resources_mutex);
 	guard(rwsem_write)(&drbd_names_sem);
 	list_del(&res->link);
+	rb_erase(&res->name_node, &drbd_names);
 	strscpy(res->name, name);
 	drbd_resource_list_insert(res);
+}
+
+static struct drbd_resource *drbd_name_get_resource(struct rb_node *node)
+{
+	if (!node)
+		return NULL;
+	kref_get(&drbd_name_resource(node)->refs);
+	return drbd_name_resource(node);
 }
 
 /* Returns a reference, or NULL. May sleep. */
 struct drbd_resource *drbd_resource_find(const char *name)
 {
-	struct drbd_resource *res;
-
 	guard(rwsem_read)(&drbd_names_sem);
-	list_for_each_entry(res, &drbd_resources, link) {
-		if (!strcmp(res->name, name)) {
-			kref_get(&res->refs);
-			return res;
-		}
-	}
-	return NULL;
+	return drbd_name_get_resource(rb_find(name, &drbd_names,
+					      drbd_name_cmp));
 }
 
 /*
@@ -86,16 +114,9 @@ struct drbd_resource *drbd_resource_find(const char *name)
  */
 struct drbd_resource *drbd_resource_next(const char *after)
 {
-	struct drbd_resource *res;
-
 	guard(rwsem_read)(&drbd_names_sem);
-	list_for_each_entry(res, &drbd_resources, link) {
-		if (strcmp(res->name, after) > 0) {
-			kref_get(&res->refs);
-			return res;
-		}
-	}
-	return NULL;
+	return drbd_name_get_resource(rb_find_first(after, &drbd_names,
+						    drbd_name_cmp_after));
 }
 
 /* Is a two-phase commit in progress? Stable only under the state lock. */

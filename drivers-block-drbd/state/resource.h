@@ -16,6 +16,7 @@
  *   &drbd_resource.conf    options and object lists; short hold times
  *   &drbd_cluster.mutex    two-phase commit state machine
  *   transport send locks
+ *   &drbd_resource.notify  from naming the objects of an event until it is sent
  *   &drbd_states.lock      the state, the options its rules read, UUIDs,
  *                          metadata flags, open counts
  *
@@ -29,6 +30,7 @@
 #include <linux/kref.h>
 #include <linux/llist.h>
 #include <linux/mutex.h>
+#include <linux/rbtree_types.h>
 #include <linux/semaphore.h>
 #include <linux/xarray.h>
 
@@ -45,7 +47,7 @@ struct drbd_req;
 /* Two-phase commit state of a resource */
 struct drbd_cluster {
 	struct mutex mutex; /* serializes events and their actions */
-	/* keeps a diskless Primary's new UUID out of a change of our role */
+	/* serializes our role changes with a diskless Primary's new UUID */
 	struct mutex role_mutex;
 	/* the state machine; written under @mutex and the state lock */
 	struct drbd_twopc tp;
@@ -67,10 +69,10 @@ struct drbd_cluster {
 	u64 fenced;
 	struct work_struct work;	/* processes @replies and @lost */
 	struct delayed_work empty_work;	/* starts empty transactions */
-	/* a lost peer calls for an empty transaction; under the state lock */
+	/* a "lost-peer" transaction is due; under the state lock */
 	bool empty_due;
 	bool empty_running;	/* no longer due, but not committed yet */
-	/* regained access to data calls for one; under the state lock */
+	/* a "primary-resume" transaction is due; under the state lock */
 	bool resume_due;
 	unsigned int attempt; /* failed attempts of the empty transaction */
 };
@@ -86,10 +88,12 @@ struct drbd_debugfs {
  * @refs: reference count
  * @rcu: for deferred freeing
  * @link: entry in drbd_resources
- * @name: changed under drbd_resources_mutex and @conf; always terminated, so
- *   log messages read it without a lock
+ * @name_node: entry in the tree for lookups by @name
+ * @name: changed under drbd_resources_mutex, @conf and @notify; always
+ *   terminated, so log messages read it without a lock
  * @node_id: our node id
  * @unlinked: being deleted; protected by @conf
+ * @announced: between its create and destroy events; protected by @notify
  * @going_down: "down" is in progress, opens fail
  * @explicit_primary: promoted by an admin command, not by auto-promote
  * @try_up_to_date: a Primary was lost; promotion waits until it is decided
@@ -102,6 +106,7 @@ struct drbd_debugfs {
  * @change: serializes locally initiated cluster-wide changes
  * @conf: protects @opts and the object lists
  * @open: serializes open and release of all devices
+ * @notify: orders events with the creation, renaming and removal of objects
  * @opts: options; written with @conf and the state lock held
  * @st: state
  * @cluster: two-phase commit state
@@ -140,9 +145,11 @@ struct drbd_resource {
 	struct kref refs;
 	struct rcu_head rcu;
 	struct list_head link;
+	struct rb_node name_node;
 	char name[DRBD_NAME_SIZE];
 	int node_id;
 	bool unlinked;
+	bool announced;
 	bool going_down;
 	bool explicit_primary;
 	bool try_up_to_date;
@@ -153,6 +160,7 @@ struct drbd_resource {
 	struct semaphore change;
 	struct mutex conf; /* options, object lists */
 	struct mutex open; /* open and release */
+	struct mutex notify; /* events */
 	struct drbd_res_opts opts;
 	struct drbd_states st;
 	struct drbd_cluster cluster;

@@ -356,7 +356,7 @@ TRACE_EVENT(drbd_request_queue,
 	),
 	TP_printk("%d,%d %s %llu + %u id %llu [%s]",
 		  MAJOR(__entry->dev), MINOR(__entry->dev), __entry->rwbs,
-		  (unsigned long long)__entry->sector, __entry->nr_sector,
+		  __entry->sector, __entry->nr_sector,
 		  __entry->id, __entry->comm)
 );
 
@@ -381,7 +381,7 @@ TRACE_EVENT(drbd_request_send,
 	),
 	TP_printk("%d,%d %s %llu + %u id %llu peer %d",
 		  MAJOR(__entry->dev), MINOR(__entry->dev), __entry->rwbs,
-		  (unsigned long long)__entry->sector, __entry->nr_sector,
+		  __entry->sector, __entry->nr_sector,
 		  __entry->id, __entry->peer)
 );
 
@@ -409,8 +409,7 @@ TRACE_EVENT_CONDITION(drbd_request_ack,
 	),
 	TP_printk("%d,%d %llu + %u id %llu peer %d %s",
 		  MAJOR(__entry->dev), MINOR(__entry->dev),
-		  (unsigned long long)__entry->sector, __entry->nr_sector,
-		  __entry->id,
+		  __entry->sector, __entry->nr_sector, __entry->id,
 		  __entry->peer, drbd_show_request_ack(__entry->ack))
 );
 
@@ -435,7 +434,7 @@ TRACE_EVENT(drbd_request_complete,
 	),
 	TP_printk("%d,%d %s %llu + %u id %llu [%d]",
 		  MAJOR(__entry->dev), MINOR(__entry->dev), __entry->rwbs,
-		  (unsigned long long)__entry->sector, __entry->nr_sector,
+		  __entry->sector, __entry->nr_sector,
 		  __entry->id, __entry->error)
 );
 
@@ -463,7 +462,7 @@ DECLARE_EVENT_CLASS(drbd_peer_request,
 	),
 	TP_printk("%d,%d %s %llu + %u id %llu peer %d",
 		  MAJOR(__entry->dev), MINOR(__entry->dev), __entry->rwbs,
-		  (unsigned long long)__entry->sector, __entry->nr_sector,
+		  __entry->sector, __entry->nr_sector,
 		  __entry->id, __entry->peer)
 );
 
@@ -501,7 +500,7 @@ DECLARE_EVENT_CLASS(drbd_peer_request_result,
 	),
 	TP_printk("%d,%d %llu + %u id %llu peer %d [%d]",
 		  MAJOR(__entry->dev), MINOR(__entry->dev),
-		  (unsigned long long)__entry->sector, __entry->nr_sector,
+		  __entry->sector, __entry->nr_sector,
 		  __entry->id, __entry->peer, __entry->result)
 );
 
@@ -517,8 +516,7 @@ DEFINE_EVENT_PRINT(drbd_peer_request_result, drbd_peer_request_ack,
 	TP_ARGS(pd, id, sector, bytes, result),
 	TP_printk("%d,%d %llu + %u id %llu peer %d %s",
 		  MAJOR(__entry->dev), MINOR(__entry->dev),
-		  (unsigned long long)__entry->sector, __entry->nr_sector,
-		  __entry->id,
+		  __entry->sector, __entry->nr_sector, __entry->id,
 		  __entry->peer, drbd_show_peer_answer(__entry->result))
 );
 

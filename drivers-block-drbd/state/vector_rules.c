@@ -32,11 +32,41 @@ void drbd_state_begin(struct drbd_state_vector *s)
 		s->pd[i].new = s->pd[i].old;
 }
 
+static bool pd_disk_is_there(const struct drbd_pd_vals *pd)
+{
+	return pd->repl != DRBD_R_OFF && pd->disk != DRBD_D_DISKLESS;
+}
+
+/* Does the change concern a disk of volume @d, or add or lose a Primary? */
+static bool change_affects_disks(const struct drbd_state_vector *s, unsigned int d)
+{
+	unsigned int c;
+
+	for (c = 0; c < s->nconn; c++) {
+		const struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
+		enum drbd_node_role old = s->conn[c].old.peer_role;
+		enum drbd_node_role new = s->conn[c].new.peer_role;
+
+		if (old != new && new != DRBD_ROLE_SECONDARY &&
+		    (old == DRBD_ROLE_PRIMARY || new == DRBD_ROLE_PRIMARY))
+			return true;
+		if ((pd_disk_is_there(&pd->old) ||
+		     pd_disk_is_there(&pd->new)) &&
+		    (pd->old.repl != pd->new.repl ||
+		     pd->old.disk != pd->new.disk))
+			return true;
+	}
+	return s->dev[d].old.disk != s->dev[d].new.disk ||
+	       (s->old.role != s->new.role && s->new.role == DRBD_ROLE_PRIMARY);
+}
+
 /* Commit the new state. */
 void drbd_state_publish(struct drbd_state_vector *s)
 {
 	unsigned int i;
 
+	for (i = 0; i < s->ndev; i++)
+		s->dev[i].disks_changed = change_affects_disks(s, i);
 	s->old = s->new;
 	for (i = 0; i < s->nconn; i++)
 		s->conn[i].old = s->conn[i].new;
@@ -76,7 +106,7 @@ void drbd_state_set_cstate(struct drbd_state_vector *s, unsigned int c,
 		drbd_state_pd(s, d, c)->new.repl = DRBD_R_OFF;
 }
 
-/* drbd_state_*_event(): does the change need a netlink event for the object? */
+/* drbd_state_*_event(): has a state changed that is reported to user space? */
 bool drbd_state_res_event(const struct drbd_state_vector *s)
 {
 	const struct drbd_res_vals *o = &s->old, *n = &s->new;
@@ -193,7 +223,7 @@ bool drbd_state_susp_fen(const struct drbd_state_vector *s,
 	unsigned int c;
 
 	for (c = 0; c < s->nconn; c++) {
-		if (drbd_state_conn_vals(&s->conn[c], when)->susp_fen)
+		if (drbd_state_vals(&s->conn[c], when)->susp_fen)
 			return true;
 	}
 	return false;
@@ -202,7 +232,7 @@ bool drbd_state_susp_fen(const struct drbd_state_vector *s,
 bool drbd_state_suspended(const struct drbd_state_vector *s,
 			  enum drbd_state_when when)
 {
-	const struct drbd_res_vals *res = drbd_state_res_vals(s, when);
+	const struct drbd_res_vals *res = drbd_state_vals(s, when);
 
 	return res->susp_user || res->susp_nod || res->susp_quorum ||
 	       res->susp_uuid || drbd_state_susp_fen(s, when);
@@ -214,7 +244,7 @@ bool drbd_state_all_quorate(const struct drbd_state_vector *s,
 	unsigned int d;
 
 	for (d = 0; d < s->ndev; d++) {
-		if (!drbd_state_dev_vals(&s->dev[d], when)->have_quorum)
+		if (!drbd_state_vals(&s->dev[d], when)->have_quorum)
 			return false;
 	}
 	return true;
@@ -261,12 +291,11 @@ bool drbd_state_resync_susp_dep(const struct drbd_state_vector *s,
 				enum drbd_state_when when)
 {
 	const struct drbd_pd_vals *pd =
-		drbd_state_pd_vals(drbd_state_pd(s, d, c), when);
+		drbd_state_vals(drbd_state_pd(s, d, c), when);
 
 	return pd->resync_susp_dependency || pd->resync_susp_other_c ||
 	       (drbd_repl_is_source(pd->repl) &&
-		drbd_state_dev_vals(&s->dev[d], when)->disk <=
-			DRBD_D_INCONSISTENT);
+		drbd_state_vals(&s->dev[d], when)->disk <= DRBD_D_INCONSISTENT);
 }
 
 bool drbd_state_resync_suspended(const struct drbd_state_vector *s,
@@ -274,7 +303,7 @@ bool drbd_state_resync_suspended(const struct drbd_state_vector *s,
 				 enum drbd_state_when when)
 {
 	const struct drbd_pd_vals *pd =
-		drbd_state_pd_vals(drbd_state_pd(s, d, c), when);
+		drbd_state_vals(drbd_state_pd(s, d, c), when);
 
 	return pd->resync_susp_user || pd->resync_susp_peer ||
 	       pd->resync_susp_max_parallel ||
@@ -287,11 +316,11 @@ bool drbd_state_has_good_data(const struct drbd_state_vector *s, unsigned int d,
 {
 	unsigned int c;
 
-	if (drbd_state_dev_vals(&s->dev[d], when)->disk == DRBD_D_UP_TO_DATE)
+	if (drbd_state_vals(&s->dev[d], when)->disk == DRBD_D_UP_TO_DATE)
 		return true;
 	for (c = 0; c < s->nconn; c++) {
 		const struct drbd_pd_vals *pd =
-			drbd_state_pd_vals(drbd_state_pd(s, d, c), when);
+			drbd_state_vals(drbd_state_pd(s, d, c), when);
 
 		if (s->conn[c].allow_remote_read &&
 		    pd->disk == DRBD_D_UP_TO_DATE)
@@ -300,14 +329,14 @@ bool drbd_state_has_good_data(const struct drbd_state_vector *s, unsigned int d,
 	return false;
 }
 
-/* Is a lost peer yet to be fenced? An 8.4 peer needs the new UUID even so. */
+/* Is a lost peer yet to be fenced? With 8.4, the new UUID does not wait. */
 static bool fencing_pending(const struct drbd_state_vector *s, unsigned int d)
 {
 	unsigned int c;
 
 	for (c = 0; c < s->nconn; c++) {
 		if (s->conn[c].old.susp_fen &&
-		    s->conn[c].protocol > DRBD_PROTO_84_MAX &&
+		    !drbd_state_conn_is_84(&s->conn[c]) &&
 		    drbd_state_pd(s, d, c)->old.disk == DRBD_D_UNKNOWN)
 			return true;
 	}
@@ -316,8 +345,8 @@ static bool fencing_pending(const struct drbd_state_vector *s, unsigned int d)
 
 /*
  * Is a new current UUID due and possible? Without good data no disk would store
- * it. Without quorum, or before all lost peers are fenced, others may take
- * over. It would then cause a split brain, although nothing is written.
+ * it. Without quorum, or before all lost peers are fenced, another node may be
+ * promoted. A new UUID here would then cause a split brain without any write.
  */
 bool drbd_state_must_rotate_uuid(const struct drbd_state_vector *s,
 				 unsigned int d)
@@ -336,14 +365,14 @@ bool drbd_state_must_rotate_uuid(const struct drbd_state_vector *s,
 bool drbd_state_blocks_new_io(const struct drbd_state_vector *s, unsigned int d,
 			      enum drbd_state_when when)
 {
-	enum drbd_disk disk = drbd_state_dev_vals(&s->dev[d], when)->disk;
+	enum drbd_disk disk = drbd_state_vals(&s->dev[d], when)->disk;
 	unsigned int c;
 
 	if (disk == DRBD_D_ATTACHING || disk == DRBD_D_NEGOTIATING)
 		return true;
 	for (c = 0; c < s->nconn; c++) {
 		const struct drbd_pd_vals *pd =
-			drbd_state_pd_vals(drbd_state_pd(s, d, c), when);
+			drbd_state_vals(drbd_state_pd(s, d, c), when);
 
 		if (pd->disk == DRBD_D_NEGOTIATING ||
 		    pd->repl == DRBD_R_WF_BITMAP_T ||
@@ -359,10 +388,10 @@ bool drbd_state_fails_io(const struct drbd_state_vector *s, unsigned int d,
 			 enum drbd_state_when when)
 {
 	return (!s->suspend_on_no_quorum &&
-		!drbd_state_dev_vals(&s->dev[d], when)->have_quorum) ||
+		!drbd_state_vals(&s->dev[d], when)->have_quorum) ||
 	       (!s->suspend_on_no_data &&
 		!drbd_state_has_good_data(s, d, when)) ||
-	       drbd_state_res_vals(s, when)->fail_io;
+	       drbd_state_vals(s, when)->fail_io;
 }
 
 /*
@@ -374,15 +403,14 @@ bool drbd_state_device_stable(const struct drbd_state_vector *s, unsigned int d,
 {
 	unsigned int c;
 
-	if (drbd_state_res_vals(s, when)->role == DRBD_ROLE_PRIMARY)
+	if (drbd_state_vals(s, when)->role == DRBD_ROLE_PRIMARY)
 		return true;
 	for (c = 0; c < s->nconn; c++) {
 		const struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
-		const struct drbd_conn_vals *conn =
-			drbd_state_conn_vals(&s->conn[c], when);
+		const struct drbd_state_conn *conn = &s->conn[c];
 
-		if (drbd_state_pd_vals(pd, when)->repl >= DRBD_R_ESTABLISHED &&
-		    conn->peer_role == DRBD_ROLE_PRIMARY)
+		if (drbd_state_vals(pd, when)->repl >= DRBD_R_ESTABLISHED &&
+		    drbd_state_vals(conn, when)->peer_role == DRBD_ROLE_PRIMARY)
 			return false;
 	}
 	return true;
@@ -416,7 +444,7 @@ bool drbd_state_source_follows(const struct drbd_state_vector *s,
 			       enum drbd_state_when when)
 {
 	const struct drbd_pd_vals *pd =
-		drbd_state_pd_vals(drbd_state_pd(s, d, c), when);
+		drbd_state_vals(drbd_state_pd(s, d, c), when);
 
 	return drbd_state_replicates(pd) ||
 	       (!drbd_repl_is_verify(pd->repl) &&
@@ -555,7 +583,7 @@ bool drbd_state_may_be_outdated(const struct drbd_state_vector *s,
 			if (pd->new.disk == DRBD_D_UP_TO_DATE &&
 			    (pd->new.repl == DRBD_R_WF_BITMAP_T ||
 			     (pd->new.repl == DRBD_R_STARTING_SYNC_T &&
-			      s->conn[c].protocol <= DRBD_PROTO_84_MAX)))
+			      drbd_state_conn_is_84(&s->conn[c]))))
 				return true;
 			continue;
 		}
@@ -586,9 +614,10 @@ bool drbd_state_outdated_by_resize(const struct drbd_state_dev *dev,
 }
 
 /*
- * Is a Primary out of reach, but still connected to one of our peers? Having
- * the same data as another peer then proves nothing. A peer that is Primary too
- * counts as stable even if it gets the writes of the other one.
+ * Does this node miss the writes of a Primary that only its peers are connected
+ * to? Having the same current UUID as a peer then does not make the disk
+ * UpToDate. A peer that is itself Primary always reports that it is stable,
+ * even if it gets the writes of another one, so check for that separately.
  */
 bool drbd_state_misses_primary(const struct drbd_state_vector *s,
 			       unsigned int d)
@@ -622,9 +651,10 @@ static bool only_good_disk(const struct drbd_state_vector *s, unsigned int d)
 }
 
 /*
- * Outdate the disks for a Primary that is out of reach. It has data on some
- * volume, but cannot write to those whose only good disk is here. These are
- * spared, or no UpToDate disk would be left. The others prevent a takeover.
+ * Outdate the local disks because a Primary is not directly connected. Skip the
+ * volumes whose only good disk is here: that Primary cannot write to them, and
+ * no UpToDate disk would be left. But if that is true for all volumes, outdate
+ * them anyway, as an Outdated disk is what keeps this node from being promoted.
  */
 void drbd_state_outdate_weak_disks(struct drbd_state_vector *s)
 {
@@ -682,13 +712,20 @@ bool drbd_state_has_newest_data(const struct drbd_state_vector *s,
  * Would a resync from peer @c roll back this Primary's writes?
  *
  * A disk attached to a Primary may be older than that of a peer which itself
- * lags. The resync from that peer must wait until it has caught up.
+ * lags, or does not get the writes that go to another peer. The resync from
+ * that peer must wait until it has caught up.
  */
 bool drbd_state_resync_rolls_back(const struct drbd_state_vector *s,
 				  unsigned int d, unsigned int c)
 {
-	return s->new.role == DRBD_ROLE_PRIMARY &&
-	       drbd_state_pd(s, d, c)->lags &&
+	const struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
+
+	if (s->new.role != DRBD_ROLE_PRIMARY)
+		return false;
+	if (!drbd_state_replicates(&pd->new) &&
+	    drbd_state_has_good_data(s, d, DRBD_NEW))
+		return true;
+	return pd->lags &&
 	       !drbd_uuid_equal(s->dev[d].current_uuid, s->dev[d].exposed_uuid);
 }
 
@@ -760,11 +797,10 @@ void drbd_state_to_wire(const struct drbd_state_vector *s, unsigned int d,
 			struct drbd_wire_state *wire)
 {
 	const struct drbd_pd_vals *pd =
-		drbd_state_pd_vals(drbd_state_pd(s, d, c), when);
-	const struct drbd_conn_vals *conn =
-		drbd_state_conn_vals(&s->conn[c], when);
-	const struct drbd_dev_vals *dev = drbd_state_dev_vals(&s->dev[d], when);
-	const struct drbd_res_vals *res = drbd_state_res_vals(s, when);
+		drbd_state_vals(drbd_state_pd(s, d, c), when);
+	const struct drbd_conn_vals *conn = drbd_state_vals(&s->conn[c], when);
+	const struct drbd_dev_vals *dev = drbd_state_vals(&s->dev[d], when);
+	const struct drbd_res_vals *res = drbd_state_vals(s, when);
 
 	*wire = (struct drbd_wire_state) {
 		.role = res->role,
@@ -784,25 +820,25 @@ void drbd_state_to_wire(const struct drbd_state_vector *s, unsigned int d,
 
 /*
  * Was this P_STATE sent during a resync that we, its source, have finished
- * since? The peer's disk then stays UpToDate. The packet has the replication
- * state @told and the disk state @disk; the one before it had @before.
+ * since? The peer's disk then stays UpToDate. @repl and @disk are from the
+ * packet, @prev_repl is from the P_STATE before it.
  *
  * A peer that was invalidated and resyncs from a third node also reports an
  * Inconsistent disk and a running resync, and must be believed. Unlike our
- * former target, it was no sync target @before. An 8.4 peer has no third node,
- * so its report is always stale.
+ * former target, it was no sync target in @prev_repl. An 8.4 peer has no third
+ * node, so its report is always stale.
  */
 bool drbd_state_report_is_stale(const struct drbd_state_vector *s,
-				unsigned int d, unsigned int c, u8 before,
-				u8 told, enum drbd_disk disk)
+				unsigned int d, unsigned int c, u8 prev_repl,
+				u8 repl, enum drbd_disk disk)
 {
 	const struct drbd_pd_vals *pd = &drbd_state_pd(s, d, c)->old;
 
 	if (pd->disk != DRBD_D_UP_TO_DATE || pd->repl != DRBD_R_ESTABLISHED ||
-	    disk != DRBD_D_INCONSISTENT || told <= DRBD_R_SYNC_SOURCE)
+	    disk != DRBD_D_INCONSISTENT || repl <= DRBD_R_SYNC_SOURCE)
 		return false;
-	return s->conn[c].protocol <= DRBD_PROTO_84_MAX ||
-	       drbd_repl_is_target(before);
+	return drbd_state_conn_is_84(&s->conn[c]) ||
+	       drbd_repl_is_target(prev_repl);
 }
 
 /*

@@ -26,13 +26,13 @@
 #define DRBD_STATE_FF_RS_SKIP_UUID	0x40
 
 /* State change flags */
-#define DRBD_CHG_HARD			BIT(0)	/* a fact, not a request */
+#define DRBD_CHG_HARD			BIT(0)	/* an event; skip soft rules */
 #define DRBD_CHG_LOCAL_ONLY		BIT(1)	/* never cluster-wide */
 #define DRBD_CHG_PREPARE		BIT(2)	/* 2PC participant: check */
 #define DRBD_CHG_PREPARED		BIT(3)	/* 2PC participant: apply */
 #define DRBD_CHG_OWN_TWOPC		BIT(4)	/* 2PC initiator: apply */
 #define DRBD_CHG_FORCE_RECALC		BIT(5)	/* even without a change */
-#define DRBD_CHG_IGN_OUTD		BIT(6)	/* outdate only if better */
+#define DRBD_CHG_IGN_OUTD		BIT(6)	/* never raise to Outdated */
 #define DRBD_CHG_CLUSTER_WIDE		BIT(7)	/* WFBitMapS/T via 2PC */
 #define DRBD_CHG_IGN_OPENERS		BIT(8)	/* demote while open */
 #define DRBD_CHG_FORCE_UP_TO_DATE	BIT(9)	/* forced promotion */
@@ -141,7 +141,8 @@ struct drbd_quorum_result {
 	unsigned int up_to_date; /* how many of those are UpToDate */
 	bool real;		/* there is quorum */
 	bool by_tiebreaker;	/* quorum was preserved by tiebreakers */
-	bool borrowed;		/* it rests on what a peer has last reported */
+	/* on a diskless node: it relies on a peer's possibly stale P_STATE */
+	bool borrowed;
 };
 
 /* A connection in the state vector */
@@ -176,7 +177,11 @@ struct drbd_state_dev {
 	bool open;
 	bool writable;		/* the device is open for writing */
 	bool idle;		/* there is no write in the transfer log */
+	/* writes to this volume are in flight, with the activity log off */
+	bool unlogged_writes;
+	bool outdated;		/* see &drbd_device.outdated */
 	bool unregistered;	/* the device is being deleted */
+	bool disks_changed;	/* the last change may move data around */
 	bool call_local_io_error; /* on-io-error is call-local-io-error */
 };
 
@@ -230,7 +235,9 @@ struct drbd_state_vector {
 	bool peer_requests;
 	/* likewise for local ones, which outlast a demotion while suspended */
 	bool own_writes;
-	bool weak;	/* the last commit had a Primary out of reach */
+	bool unwritten;		/* no write since the promotion */
+	/* outdated for a Primary that is still not a neighbor */
+	bool weak;
 };
 
 /* @d and @c are indexes into @s->dev and @s->conn, here and in all rules. */
@@ -245,30 +252,14 @@ drbd_state_pd(const struct drbd_state_vector *s, unsigned int d, unsigned int c)
 	for (pd = drbd_state_pd(s, d, 0);		\
 	     pd < drbd_state_pd(s, d, (s)->nconn); pd++)
 
-static inline const struct drbd_res_vals *
-drbd_state_res_vals(const struct drbd_state_vector *s,
-		    enum drbd_state_when when)
-{
-	return when == DRBD_OLD ? &s->old : &s->new;
-}
+/* The old or new values of the vector itself, or of an entry in its arrays */
+#define drbd_state_vals(obj, when) \
+	((when) == DRBD_OLD ? &(obj)->old : &(obj)->new)
 
-static inline const struct drbd_conn_vals *
-drbd_state_conn_vals(const struct drbd_state_conn *conn,
-		     enum drbd_state_when when)
+/* Unlike drbd_conn_is_84(), also true until a first version is agreed on. */
+static inline bool drbd_state_conn_is_84(const struct drbd_state_conn *conn)
 {
-	return when == DRBD_OLD ? &conn->old : &conn->new;
-}
-
-static inline const struct drbd_dev_vals *
-drbd_state_dev_vals(const struct drbd_state_dev *dev, enum drbd_state_when when)
-{
-	return when == DRBD_OLD ? &dev->old : &dev->new;
-}
-
-static inline const struct drbd_pd_vals *
-drbd_state_pd_vals(const struct drbd_state_pd *pd, enum drbd_state_when when)
-{
-	return when == DRBD_OLD ? &pd->old : &pd->new;
+	return conn->protocol <= DRBD_PROTO_84_MAX;
 }
 
 void drbd_state_begin(struct drbd_state_vector *s);
@@ -358,8 +349,8 @@ void drbd_state_to_wire(const struct drbd_state_vector *s, unsigned int d,
 			unsigned int c, enum drbd_state_when when,
 			struct drbd_wire_state *wire);
 bool drbd_state_report_is_stale(const struct drbd_state_vector *s,
-				unsigned int d, unsigned int c, u8 before,
-				u8 told, enum drbd_disk disk);
+				unsigned int d, unsigned int c, u8 prev_repl,
+				u8 repl, enum drbd_disk disk);
 u64 drbd_up_to_date_nodes(const struct drbd_state_vector *s, unsigned int d,
 			  u64 clean, bool fence);
 

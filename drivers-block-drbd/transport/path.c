@@ -20,7 +20,7 @@
  * Addresses are compared in three ways. An incoming connection has an unknown
  * source port, so it is matched to a path by address alone. Paths with the same
  * local address and port share a listener. And the bytewise order of the
- * addresses decides with which stream an end begins.
+ * addresses decides which stream each end connects first.
  */
 
 /* Compare ignoring the port. The scope only matters for link-local IPv6. */

@@ -68,23 +68,18 @@ static void drbd_tcp_start(struct drbd_transport *t)
 		drbd_tcp_start_control(s);
 }
 
-static void drbd_tcp_init_path(struct drbd_path *path)
-{
-	struct drbd_tcp_path *p = drbd_tcp_path(path);
-
-	INIT_LIST_HEAD(&p->waiter);
-	INIT_LIST_HEAD(&p->accepted);
-}
-
 /* A missing local address is no error: it may appear later. */
 static int drbd_tcp_add_path(struct drbd_transport *t, struct drbd_path *path)
 {
+	struct drbd_tcp_path *p = drbd_tcp_path(path);
 	struct drbd_tcp *tcp = drbd_tcp(t);
 	int err;
 
+	INIT_LIST_HEAD(&p->waiter);
+	INIT_LIST_HEAD(&p->accepted);
 	if (!tcp->connecting)
 		return 0;
-	err = drbd_tcp_listen(drbd_tcp_path(path));
+	err = drbd_tcp_listen(p);
 	if (err && err != -EADDRNOTAVAIL)
 		return err;
 	drbd_tcp_event(tcp);
@@ -170,7 +165,8 @@ static bool drbd_tcp_poll_space(struct socket *sock)
 /*
  * Wait for send space, which an ack may have freed already. If the send has
  * failed @again although there is space, the socket is short of memory; there
- * is no wakeup for that, so poll.
+ * is no wakeup for that, so poll. @since is the start of the current timeout,
+ * and @expired counts the timeouts since the last progress.
  */
 static int drbd_tcp_wait_space(struct drbd_tcp_sock *s, enum drbd_stream stream,
 			       unsigned long *since, unsigned int *expired,
@@ -288,20 +284,18 @@ static void drbd_tcp_stats(struct drbd_transport *t, enum drbd_stream stream,
 {
 	struct drbd_tcp *tcp = drbd_tcp(t);
 	struct tcp_sock *tp;
+	struct sock *sk;
 
-	spin_lock_bh(&tcp->lock);
-	if (tcp->stream[stream]) {
-		tp = tcp_sk(tcp->stream[stream]->sock->sk);
-		stats->unread_received =
-			READ_ONCE(tp->rcv_nxt) - READ_ONCE(tp->copied_seq);
-		stats->unacked_send =
-			READ_ONCE(tp->write_seq) - READ_ONCE(tp->snd_una);
-		stats->send_buffer_size =
-			READ_ONCE(((struct sock *)tp)->sk_sndbuf);
-		stats->send_buffer_used =
-			READ_ONCE(((struct sock *)tp)->sk_wmem_queued);
-	}
-	spin_unlock_bh(&tcp->lock);
+	guard(spinlock_bh)(&tcp->lock);
+	if (!tcp->stream[stream])
+		return;
+	sk = tcp->stream[stream]->sock->sk;
+	tp = tcp_sk(sk);
+	stats->unread_received =
+		READ_ONCE(tp->rcv_nxt) - READ_ONCE(tp->copied_seq);
+	stats->unacked_send = READ_ONCE(tp->write_seq) - READ_ONCE(tp->snd_una);
+	stats->send_buffer_size = READ_ONCE(sk->sk_sndbuf);
+	stats->send_buffer_used = READ_ONCE(sk->sk_wmem_queued);
 }
 
 static void drbd_tcp_show(struct drbd_transport *t, struct seq_file *m)
@@ -353,7 +347,6 @@ static struct drbd_transport_class drbd_tcp_class = {
 	.path_size = sizeof(struct drbd_tcp_path),
 	.init = drbd_tcp_init,
 	.exit = drbd_tcp_exit,
-	.init_path = drbd_tcp_init_path,
 	.connect = drbd_tcp_connect,
 	.start = drbd_tcp_start,
 	.close = drbd_tcp_close,

@@ -42,7 +42,7 @@ struct drbd_tcp_sock {
 	unsigned long deadline;	/* for the first packet, in jiffies */
 	bool accepted;		/* accepted rather than connected by us */
 	bool control;	/* deliver the control stream; under socket lock */
-	bool closed;		/* its end was reported; same lock */
+	bool closed;	/* DRBD_CONTROL_CLOSED was reported; same lock */
 	/* the original callbacks of the socket */
 	void (*data_ready)(struct sock *sk);
 	void (*state_change)(struct sock *sk);
@@ -60,7 +60,7 @@ struct drbd_tcp_path {
 };
 
 /* Bit numbers in &drbd_tcp.flags */
-#define DRBD_TCP_EVENT	0
+#define DRBD_TCP_EVENT	0	/* the connecting thread must run */
 
 struct drbd_tcp {
 	struct drbd_transport transport;
@@ -103,8 +103,7 @@ static inline bool drbd_tcp_has_tls(const struct drbd_tcp_sock *s)
 }
 
 /* tcp_sock.c */
-struct socket *drbd_tcp_create_socket(struct drbd_path *path, const char **step,
-				      int *err);
+struct socket *drbd_tcp_create_socket(struct drbd_path *path);
 void drbd_tcp_set_bufsizes(struct socket *sock, u32 sndbuf, u32 rcvbuf);
 struct drbd_tcp_sock *drbd_tcp_sock_alloc(struct socket *sock);
 void drbd_tcp_set_callbacks(struct drbd_tcp_sock *s, struct drbd_tcp *tcp);

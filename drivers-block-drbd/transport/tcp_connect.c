@@ -36,7 +36,7 @@ struct drbd_tcp_setup {
 	unsigned long attempt_until;	/* timeout of @attempt */
 	unsigned long attempt_at;	/* time of the next attempt */
 	unsigned long check_at;	/* when to check that both @held are alive */
-	bool invited;		/* the peer connected last, so we are next */
+	bool accepted_last;	/* the peer connected last, so we are next */
 };
 
 static const struct drbd_transport_conf *
@@ -98,6 +98,7 @@ static void tcp_setup_attempt_later(struct drbd_tcp_setup *d)
 	d->attempt_at = jiffies + ticks + jitter;
 }
 
+/* Keep @s as the candidate for @stream. */
 static void tcp_setup_hold(struct drbd_tcp_setup *d, struct drbd_tcp_path *path,
 			   enum drbd_stream stream, struct drbd_tcp_sock *s)
 {
@@ -158,7 +159,7 @@ static void tcp_setup_connected(struct drbd_tcp_setup *d)
 	bool data;
 
 	d->attempt = NULL;
-	d->invited = false;
+	d->accepted_last = false;
 	tcp_setup_attempt_later(d);
 	if (d->path && d->path != path) {
 		drbd_transport_info(&d->tcp->transport,
@@ -208,7 +209,7 @@ static void tcp_setup_accepted(struct drbd_tcp_setup *d,
 	if (d->next != path)
 		tcp_setup_cancel_attempt(d);
 	tcp_setup_hold(d, path, stream, s);
-	d->invited = true;
+	d->accepted_last = true;
 	/* Back off at random, or the attempts would cross again. */
 	if (crossed && get_random_u32_below(2))
 		tcp_setup_attempt_later(d);
@@ -229,13 +230,14 @@ static struct drbd_tcp_path *tcp_setup_next_path(struct drbd_tcp_setup *d)
 	return drbd_tcp_path(path);
 }
 
-static bool tcp_setup_other_listener(struct drbd_tcp_setup *d,
-				     struct drbd_tcp_path *but)
+/* Is any path other than d->next listening? */
+static bool tcp_setup_other_listener(struct drbd_tcp_setup *d)
 {
 	struct drbd_path *path;
 
 	list_for_each_entry(path, &d->tcp->transport.paths, list)
-		if (drbd_tcp_path(path) != but && drbd_tcp_path(path)->listener)
+		if (drbd_tcp_path(path) != d->next &&
+		    drbd_tcp_path(path)->listener)
 			return true;
 	return false;
 }
@@ -266,8 +268,7 @@ static bool tcp_setup_err_expected(int err)
  * An ICMP message can cause many errors, and the peer may still be able to
  * connect to us. So we only give up if no path has a usable local address.
  */
-static int tcp_setup_refused(struct drbd_tcp_setup *d, const char *step,
-			     int err)
+static int tcp_setup_failed(struct drbd_tcp_setup *d, const char *step, int err)
 {
 	struct drbd_transport *t = &d->tcp->transport;
 	unsigned int tried = d->tried + 1;
@@ -275,7 +276,7 @@ static int tcp_setup_refused(struct drbd_tcp_setup *d, const char *step,
 	tcp_setup_cancel_attempt(d);
 	/* -EINVAL: the route lookup rejects the local address. */
 	if (err == -EADDRNOTAVAIL || err == -EINVAL) {
-		if (!d->path && !tcp_setup_other_listener(d, d->next))
+		if (!d->path && !tcp_setup_other_listener(d))
 			return -EADDRNOTAVAIL;
 	} else if (!tcp_setup_err_expected(err)) {
 		drbd_transport_err(t, "%s failed, err = %d\n", step, err);
@@ -292,23 +293,23 @@ static int tcp_setup_refused(struct drbd_tcp_setup *d, const char *step,
 	return 0;
 }
 
+/* Create and bind d->attempt. It stays NULL if that fails. */
 static int tcp_setup_start_attempt(struct drbd_tcp_setup *d)
 {
 	struct sockaddr_storage my;
 	struct drbd_path *path;
 	struct socket *sock;
-	const char *step;
 	int err;
 
 	if (!d->next)
 		tcp_setup_set_path(&d->next, tcp_setup_next_path(d));
 	if (!d->next->listener)
-		return tcp_setup_refused(d, "listen", -EADDRNOTAVAIL);
+		return tcp_setup_failed(d, "listen", -EADDRNOTAVAIL);
 	path = &d->next->path;
 
-	sock = drbd_tcp_create_socket(path, &step, &err);
-	if (!sock)
-		return tcp_setup_refused(d, step, err);
+	sock = drbd_tcp_create_socket(path);
+	if (IS_ERR(sock))
+		return tcp_setup_failed(d, "sock_create_kern", PTR_ERR(sock));
 	d->attempt = drbd_tcp_sock_alloc(sock);
 	if (!d->attempt) {
 		sock_release(sock);
@@ -323,19 +324,13 @@ static int tcp_setup_start_attempt(struct drbd_tcp_setup *d)
 		((struct sockaddr_in *)&my)->sin_port = 0;
 	err = kernel_bind(sock, (struct sockaddr_unsized *)&my, path->my_len);
 	if (err)
-		return tcp_setup_refused(d, "bind before connect", err);
+		return tcp_setup_failed(d, "bind before connect", err);
 
 	d->attempt_until = jiffies + tcp_setup_conf(d)->connect_int * HZ;
-	err = kernel_connect(sock, (struct sockaddr_unsized *)&path->peer_addr,
-			     path->peer_len, O_NONBLOCK);
-	if (err == -EINPROGRESS)
-		return 0;
-	if (err)
-		return tcp_setup_refused(d, "connect", err);
-	tcp_setup_connected(d);
 	return 0;
 }
 
+/* Start a non-blocking connect when one is due, or poll the current one. */
 static int tcp_setup_attempt(struct drbd_tcp_setup *d)
 {
 	struct drbd_path *path;
@@ -344,7 +339,9 @@ static int tcp_setup_attempt(struct drbd_tcp_setup *d)
 	if (!d->attempt) {
 		if (time_before(jiffies, d->attempt_at))
 			return 0;
-		return tcp_setup_start_attempt(d);
+		err = tcp_setup_start_attempt(d);
+		if (!d->attempt)
+			return err;
 	}
 
 	path = &d->next->path;
@@ -355,12 +352,14 @@ static int tcp_setup_attempt(struct drbd_tcp_setup *d)
 		tcp_setup_connected(d);
 		return 0;
 	}
+	if (err == -EINPROGRESS)
+		return 0;
 	if (err == -EALREADY) {
 		if (time_before(jiffies, d->attempt_until))
 			return 0;
 		err = -ETIMEDOUT;
 	}
-	return tcp_setup_refused(d, "connect", err);
+	return tcp_setup_failed(d, "connect", err);
 }
 
 static void tcp_setup_accept(struct drbd_tcp_setup *d)
@@ -378,7 +377,10 @@ static void tcp_setup_accept(struct drbd_tcp_setup *d)
 	}
 }
 
-/* React to paths being added or removed. */
+/*
+ * React to paths being added or removed, and listen on all of them. Fails only
+ * if none is listening, preferably with an error other than -EADDRNOTAVAIL.
+ */
 static int tcp_setup_paths(struct drbd_tcp_setup *d)
 {
 	struct drbd_path *path;
@@ -420,6 +422,7 @@ void drbd_tcp_swap_streams(struct drbd_tcp *tcp, struct drbd_tcp_sock **s)
 	drbd_transport_send_end(&tcp->transport, DRBD_DATA_STREAM);
 }
 
+/* Make the held sockets the streams. Returns 1, for tcp_setup_step(). */
 static int tcp_setup_publish(struct drbd_tcp_setup *d)
 {
 	struct drbd_tcp *tcp = d->tcp;
@@ -467,7 +470,7 @@ static int tcp_setup_tls_failed(struct drbd_tcp_setup *d, int err)
 			   "TLS handshake failed (%d): %s\n", err,
 			   tcp_setup_tls_reason(err));
 	tcp_setup_drop_all(d);
-	d->invited = false;
+	d->accepted_last = false;
 	tcp_setup_attempt_later(d);
 	return 0;
 }
@@ -499,10 +502,10 @@ static int tcp_setup_tls_finish(struct drbd_tcp_setup *d)
 		else if (err)
 			return tcp_setup_tls_failed(d, err);
 	}
+	if (pending && time_before(jiffies, d->check_at))
+		return 0;
 	if (pending)
-		return time_before(jiffies, d->check_at) ?
-			       0 :
-			       tcp_setup_tls_failed(d, -ETIMEDOUT);
+		return tcp_setup_tls_failed(d, -ETIMEDOUT);
 
 	for (i = 0; i < DRBD_STREAMS; i++)
 		drbd_tcp_set_callbacks(d->held[i], d->tcp);
@@ -512,7 +515,7 @@ static int tcp_setup_tls_finish(struct drbd_tcp_setup *d)
 /* Returns 1 when connected, 0 to continue later, or a negative errno. */
 static int tcp_setup_step(struct drbd_tcp_setup *d)
 {
-	bool complete = tcp_setup_complete(d);
+	bool had_both = tcp_setup_complete(d);
 	int err = tcp_setup_paths(d);
 
 	if (err)
@@ -528,8 +531,8 @@ static int tcp_setup_step(struct drbd_tcp_setup *d)
 	if (tcp_setup_complete(d))
 		return time_before(jiffies, d->check_at) ? 0 :
 							   tcp_setup_publish(d);
-	/* Our pair broke up. If the peer connected last, it waits for us. */
-	if (complete && d->invited)
+	/* We lost one of two. If the peer connected last, it waits for us. */
+	if (had_both && d->accepted_last)
 		d->attempt_at = jiffies;
 
 	tcp_setup_accept(d);

@@ -116,27 +116,26 @@ static void drbd_tcp_accepted(struct drbd_tcp_listener *listener,
 			      struct socket *sock)
 {
 	struct sockaddr_storage peer = {};
-	struct drbd_tcp_sock *s;
+	struct drbd_tcp_sock *s = NULL;
 	LIST_HEAD(garbage);
-	bool mine;
+	bool queued;
 
 	/* The socket has inherited the listener's callback. */
 	write_lock_bh(&sock->sk->sk_callback_lock);
 	WRITE_ONCE(sock->sk->sk_data_ready, listener->data_ready);
 	write_unlock_bh(&sock->sk->sk_callback_lock);
 
-	s = kernel_getpeername(sock, (struct sockaddr *)&peer) < 0 ?
-		    NULL :
-		    drbd_tcp_sock_alloc(sock);
+	if (kernel_getpeername(sock, (struct sockaddr *)&peer) >= 0)
+		s = drbd_tcp_sock_alloc(sock);
 	if (!s) {
 		sock_release(sock);
 		return;
 	}
 
 	spin_lock(&listener->lock);
-	mine = drbd_tcp_dispatch(listener, s, &peer, &garbage);
+	queued = drbd_tcp_dispatch(listener, s, &peer, &garbage);
 	spin_unlock(&listener->lock);
-	if (!mine) {
+	if (!queued) {
 		net_info_ratelimited("drbd: Closing unexpected connection from %pISc\n", &peer);
 		drbd_tcp_sock_free(s);
 	}
@@ -175,18 +174,21 @@ drbd_tcp_listener_create(struct drbd_path *path)
 	struct drbd_tcp_listener *listener;
 	const char *step;
 	struct sock *sk;
-	int err = -ENOMEM;
+	int err;
 
 	listener = kzalloc_obj(*listener, GFP_NOIO);
 	if (!listener)
-		return ERR_PTR(err);
+		return ERR_PTR(-ENOMEM);
 	INIT_WORK(&listener->accept_work, drbd_tcp_accept_work);
 	spin_lock_init(&listener->lock);
 	INIT_LIST_HEAD(&listener->paths);
 	listener->net = path->net;
 	listener->addr = path->my_addr;
-	listener->sock = drbd_tcp_create_socket(path, &step, &err);
-	if (!listener->sock)
+
+	step = "sock_create_kern";
+	listener->sock = drbd_tcp_create_socket(path);
+	err = PTR_ERR_OR_ZERO(listener->sock);
+	if (err)
 		goto fail;
 
 	step = "bind before listen";
@@ -240,25 +242,21 @@ static struct drbd_tcp_listener *drbd_tcp_listener_get(struct drbd_path *path)
 int drbd_tcp_listen(struct drbd_tcp_path *path)
 {
 	struct drbd_tcp_listener *listener;
-	int err = 0;
 
 	lockdep_assert_held(&path->path.transport->path_lock);
 	if (path->listener)
 		return 0;
 
-	mutex_lock(&drbd_tcp_listeners_lock);
+	guard(mutex)(&drbd_tcp_listeners_lock);
 	listener = drbd_tcp_listener_get(&path->path);
-	if (IS_ERR(listener)) {
-		err = PTR_ERR(listener);
-	} else {
-		listener->users++;
-		path->listener = listener;
-		spin_lock(&listener->lock);
-		list_add_tail(&path->waiter, &listener->paths);
-		spin_unlock(&listener->lock);
-	}
-	mutex_unlock(&drbd_tcp_listeners_lock);
-	return err;
+	if (IS_ERR(listener))
+		return PTR_ERR(listener);
+	listener->users++;
+	path->listener = listener;
+	spin_lock(&listener->lock);
+	list_add_tail(&path->waiter, &listener->paths);
+	spin_unlock(&listener->lock);
+	return 0;
 }
 
 /* Stop listening on @path, if it is, and close its unused sockets. */
@@ -289,6 +287,7 @@ void drbd_tcp_unlisten(struct drbd_tcp_path *path)
 	drbd_tcp_purge(&sockets);
 }
 
+/* Is the first packet incomplete, with the rest still able to arrive? */
 static bool drbd_tcp_first_pending(struct drbd_tcp_sock *s)
 {
 	u8 buf[DRBD_TCP_FIRST_PKT_SIZE];

@@ -101,21 +101,17 @@ void drbd_tcp_set_bufsizes(struct socket *sock, u32 sndbuf, u32 rcvbuf)
 	release_sock(sk);
 }
 
-/*
- * Create a socket for @path, with path_lock held. On failure, returns NULL and
- * sets @err, and @step for the log.
- */
-struct socket *drbd_tcp_create_socket(struct drbd_path *path, const char **step,
-				      int *err)
+/* Create a socket for @path, with path_lock held; or return an ERR_PTR(). */
+struct socket *drbd_tcp_create_socket(struct drbd_path *path)
 {
 	struct drbd_transport *t = path->transport;
 	struct socket *sock;
+	int err;
 
-	*step = "sock_create_kern";
-	*err = sock_create_kern(path->net, path->my_addr.ss_family, SOCK_STREAM,
-				IPPROTO_TCP, &sock);
-	if (*err)
-		return NULL;
+	err = sock_create_kern(path->net, path->my_addr.ss_family, SOCK_STREAM,
+			       IPPROTO_TCP, &sock);
+	if (err)
+		return ERR_PTR(err);
 	drbd_tcp_reclassify(sock->sk);
 	sock->sk->sk_allocation = GFP_NOIO;
 	sock->sk->sk_use_task_frag = false;

@@ -42,21 +42,15 @@ static struct drbd_transport_class *drbd_transport_find(const char *name)
 
 int drbd_transport_register(struct drbd_transport_class *class)
 {
-	int err = 0;
-
-	mutex_lock(&drbd_transport_classes_lock);
-	if (drbd_transport_find(class->name))
-		err = -EEXIST;
-	else
-		list_add_tail(&class->list, &drbd_transport_classes);
-	mutex_unlock(&drbd_transport_classes_lock);
-
-	if (err)
+	guard(mutex)(&drbd_transport_classes_lock);
+	if (drbd_transport_find(class->name)) {
 		pr_err("transport class '%s' already registered\n",
 		       class->name);
-	else
-		pr_info("registered transport class '%s'\n", class->name);
-	return err;
+		return -EEXIST;
+	}
+	list_add_tail(&class->list, &drbd_transport_classes);
+	pr_info("registered transport class '%s'\n", class->name);
+	return 0;
 }
 EXPORT_SYMBOL_GPL(drbd_transport_register);
 
@@ -91,12 +85,9 @@ static struct drbd_transport_class *drbd_transport_try_get(const char *name)
 {
 	struct drbd_transport_class *class;
 
-	mutex_lock(&drbd_transport_classes_lock);
+	guard(mutex)(&drbd_transport_classes_lock);
 	class = drbd_transport_find(name);
-	if (class && !try_module_get(class->owner))
-		class = NULL;
-	mutex_unlock(&drbd_transport_classes_lock);
-	return class;
+	return class && try_module_get(class->owner) ? class : NULL;
 }
 
 static struct drbd_transport_class *drbd_transport_get(const char *name)
@@ -157,6 +148,7 @@ drbd_transport_create(const char *name_of_class,
 	__set_bit(DRBD_TRANSPORT_ABORTED, &t->flags);
 	mutex_init(&t->path_lock);
 	INIT_LIST_HEAD(&t->paths);
+	/* Not in the loop: they nest, so each needs its own lockdep class. */
 	mutex_init(&t->send_lock[DRBD_DATA_STREAM]);
 	mutex_init(&t->send_lock[DRBD_CONTROL_STREAM]);
 	for (i = 0; i < DRBD_STREAMS; i++)
@@ -210,10 +202,9 @@ static void drbd_transport_unlock_paths(struct drbd_transport *t,
 int drbd_transport_set_conf(struct drbd_transport *t,
 			    const struct drbd_transport_conf *conf)
 {
-	unsigned int noio;
+	unsigned int noio = drbd_transport_lock_paths(t);
 	int err;
 
-	noio = drbd_transport_lock_paths(t);
 	err = t->class->set_conf(t, conf);
 	if (!err)
 		t->conf = *conf;
@@ -227,16 +218,15 @@ void drbd_transport_timer_rearm(struct drbd_transport *t)
 {
 	long ticks;
 
-	spin_lock_bh(&t->timer_lock);
+	guard(spinlock_bh)(&t->timer_lock);
+	if (!t->timer_on)
+		return;
 	/* Read under the lock, or we could rearm with an outdated timeout. */
 	ticks = READ_ONCE(t->rcvtimeo[DRBD_CONTROL_STREAM]);
-	if (t->timer_on) {
-		if (ticks == MAX_SCHEDULE_TIMEOUT)
-			timer_delete(&t->control_timer);
-		else
-			mod_timer(&t->control_timer, jiffies + ticks);
-	}
-	spin_unlock_bh(&t->timer_lock);
+	if (ticks == MAX_SCHEDULE_TIMEOUT)
+		timer_delete(&t->control_timer);
+	else
+		mod_timer(&t->control_timer, jiffies + ticks);
 }
 EXPORT_SYMBOL_GPL(drbd_transport_timer_rearm);
 
@@ -341,7 +331,6 @@ struct drbd_path *drbd_path_create(struct drbd_transport *t, struct net *net,
 	memcpy(&path->peer_addr, peer_addr, peer_len);
 	path->my_len = my_len;
 	path->peer_len = peer_len;
-	t->class->init_path(path);
 	return path;
 }
 EXPORT_SYMBOL_GPL(drbd_path_create);
@@ -362,10 +351,9 @@ EXPORT_SYMBOL_GPL(drbd_path_put);
 /* On success, the caller's reference passes to the transport. */
 int drbd_transport_add_path(struct drbd_transport *t, struct drbd_path *path)
 {
-	unsigned int noio;
+	unsigned int noio = drbd_transport_lock_paths(t);
 	int err;
 
-	noio = drbd_transport_lock_paths(t);
 	err = t->class->add_path(t, path);
 	if (!err)
 		list_add_tail_rcu(&path->list, &t->paths);
@@ -377,9 +365,8 @@ EXPORT_SYMBOL_GPL(drbd_transport_add_path);
 /* Drops the transport's reference. Fails with -EBUSY if the path is in use. */
 int drbd_transport_remove_path(struct drbd_transport *t, struct drbd_path *path)
 {
-	unsigned int noio;
+	unsigned int noio = drbd_transport_lock_paths(t);
 
-	noio = drbd_transport_lock_paths(t);
 	if (test_bit(DRBD_PATH_ESTABLISHED, &path->flags)) {
 		drbd_transport_unlock_paths(t, noio);
 		return -EBUSY;

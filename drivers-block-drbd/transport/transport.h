@@ -193,7 +193,6 @@ struct drbd_transport_class {
 
 	void (*init)(struct drbd_transport *t);
 	void (*exit)(struct drbd_transport *t);
-	void (*init_path)(struct drbd_path *path);
 	int (*connect)(struct drbd_transport *t);
 	void (*start)(struct drbd_transport *t);
 	void (*close)(struct drbd_transport *t, long linger);
@@ -252,76 +251,71 @@ drbd_transport_create(const char *name_of_class,
 		      const struct drbd_transport_owner_ops *ops,
 		      const struct drbd_transport_conf *conf,
 		      const char *resource, const char *name, void *owner);
-void drbd_transport_destroy(struct drbd_transport *transport);
-int drbd_transport_set_conf(struct drbd_transport *transport,
+void drbd_transport_destroy(struct drbd_transport *t);
+int drbd_transport_set_conf(struct drbd_transport *t,
 			    const struct drbd_transport_conf *conf);
 
-int drbd_transport_connect(struct drbd_transport *transport);
-void drbd_transport_start(struct drbd_transport *transport);
-void drbd_transport_close(struct drbd_transport *transport, long linger);
-void drbd_transport_abort(struct drbd_transport *transport);
-void drbd_transport_clear_abort(struct drbd_transport *transport);
+int drbd_transport_connect(struct drbd_transport *t);
+void drbd_transport_start(struct drbd_transport *t);
+void drbd_transport_close(struct drbd_transport *t, long linger);
+void drbd_transport_abort(struct drbd_transport *t);
+void drbd_transport_clear_abort(struct drbd_transport *t);
 
-struct drbd_path *drbd_path_create(struct drbd_transport *transport,
-				   struct net *net, const void *my_addr,
-				   int my_len, const void *peer_addr,
-				   int peer_len);
+struct drbd_path *drbd_path_create(struct drbd_transport *t, struct net *net,
+				   const void *my_addr, int my_len,
+				   const void *peer_addr, int peer_len);
 void drbd_path_put(struct drbd_path *path);
-int drbd_transport_add_path(struct drbd_transport *transport,
-			    struct drbd_path *path);
-int drbd_transport_remove_path(struct drbd_transport *transport,
+int drbd_transport_add_path(struct drbd_transport *t, struct drbd_path *path);
+int drbd_transport_remove_path(struct drbd_transport *t,
 			       struct drbd_path *path);
 void drbd_transport_set_established(struct drbd_path *path, bool established);
 
-void drbd_transport_set_rcvtimeo(struct drbd_transport *transport,
+void drbd_transport_set_rcvtimeo(struct drbd_transport *t,
 				 enum drbd_stream stream, long ticks);
-void drbd_transport_timer_rearm(struct drbd_transport *transport);
+void drbd_transport_timer_rearm(struct drbd_transport *t);
 
-int drbd_transport_recv(struct drbd_transport *transport, struct iov_iter *to,
+int drbd_transport_recv(struct drbd_transport *t, struct iov_iter *to,
 			bool wait);
-int drbd_transport_send(struct drbd_transport *transport,
-			enum drbd_stream stream, struct iov_iter *from,
-			unsigned int flags);
-int drbd_transport_send_buf(struct drbd_transport *transport,
-			    enum drbd_stream stream, const void *buf,
-			    size_t len, unsigned int flags);
-int drbd_transport_send_bio(struct drbd_transport *transport, struct bio *bio,
+int drbd_transport_send(struct drbd_transport *t, enum drbd_stream stream,
+			struct iov_iter *from, unsigned int flags);
+int drbd_transport_send_buf(struct drbd_transport *t, enum drbd_stream stream,
+			    const void *buf, size_t len, unsigned int flags);
+int drbd_transport_send_bio(struct drbd_transport *t, struct bio *bio,
 			    unsigned int flags);
-void drbd_transport_hint(struct drbd_transport *transport,
-			 enum drbd_stream stream, enum drbd_hint hint);
-void drbd_transport_stats(struct drbd_transport *transport,
-			  enum drbd_stream stream,
+void drbd_transport_hint(struct drbd_transport *t, enum drbd_stream stream,
+			 enum drbd_hint hint);
+void drbd_transport_stats(struct drbd_transport *t, enum drbd_stream stream,
 			  struct drbd_transport_stats *stats);
 
 /* Take the send lock. Hold it across all pieces of a packet. */
-static inline void drbd_transport_send_begin(struct drbd_transport *transport,
+static inline void drbd_transport_send_begin(struct drbd_transport *t,
 					     enum drbd_stream stream)
 {
-	mutex_lock(&transport->send_lock[stream]);
+	mutex_lock(&t->send_lock[stream]);
 }
 
-static inline bool drbd_transport_send_trylock(struct drbd_transport *transport,
+static inline bool drbd_transport_send_trylock(struct drbd_transport *t,
 					       enum drbd_stream stream)
 {
-	return mutex_trylock(&transport->send_lock[stream]);
+	return mutex_trylock(&t->send_lock[stream]);
 }
 
-static inline void drbd_transport_send_end(struct drbd_transport *transport,
+static inline void drbd_transport_send_end(struct drbd_transport *t,
 					   enum drbd_stream stream)
 {
-	mutex_unlock(&transport->send_lock[stream]);
+	mutex_unlock(&t->send_lock[stream]);
 }
 
-static inline long drbd_transport_get_rcvtimeo(struct drbd_transport *transport,
+static inline long drbd_transport_get_rcvtimeo(struct drbd_transport *t,
 					       enum drbd_stream stream)
 {
-	return READ_ONCE(transport->rcvtimeo[stream]);
+	return READ_ONCE(t->rcvtimeo[stream]);
 }
 
 /* True between drbd_transport_abort() and drbd_transport_clear_abort(). */
-static inline bool drbd_transport_aborted(struct drbd_transport *transport)
+static inline bool drbd_transport_aborted(struct drbd_transport *t)
 {
-	return test_bit(DRBD_TRANSPORT_ABORTED, &transport->flags);
+	return test_bit(DRBD_TRANSPORT_ABORTED, &t->flags);
 }
 
 #endif

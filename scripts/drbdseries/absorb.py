@@ -265,7 +265,7 @@ class Absorption:
         while changed:
             changed = False
             for path, unit, line in [(path, unit, line) for path in files for unit in files[path]
-                                     for line in unit.lines if not line.final and line.first < line.last]:
+                                     for line in unit.lines if not line.final and BASE < line.first < line.last]:
                 for name in used_names(path, line.text):
                     lines = symbols.definitions(path, unit, name)
                     if line in lines or any(other.final and other.first <= line.first for other in lines):
@@ -298,7 +298,8 @@ class Absorption:
                 if len(renames[name]) == 1 and not any(name in re.findall(r"\w+", line_code(text))
                                                        for text in others if name in text):
                     for line in lines:
-                        if not line.final and line.first is not BASE:
+                        # In a comment, a name without an underscore is a word.
+                        if not line.final and line.first is not BASE and ("_" in name or name in line_code(line.text)):
                             line.text = re.sub(rf"\b{name}\b", min(renames[name]), line.text)
 
     def run(self):

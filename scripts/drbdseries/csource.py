@@ -165,7 +165,7 @@ class Symbols:
             elif unit.kind == "type":
                 keys = [(scope, "." + name) for name in declared_names(code)]
             elif unit.kind == "enum":
-                keys = [(scope, name) for name in re.findall(r"^\t(\w+)", code)]
+                keys = [(scope, name) for name in re.findall(r"^\t(\w+)\s*(?:[,=]|$)", code)]
             else:
                 keys = []
             for key in keys:

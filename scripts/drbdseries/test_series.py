@@ -287,6 +287,25 @@ def test_deleted_function_stays_while_old_lines_call_it(repo):
     assert repo.having("-static int look") == ["add flags"]
 
 
+def test_deleted_member_is_no_enumerator(repo):
+    struct = "struct mode {\n\tint fast;\n};\n\n"
+    repo.edit("io.h", "int flush(void);\n", f"int flush(void);\n\n{struct}enum speed {{\n\tSLOW,\n}};\n")
+    repo.series("export", "--patch", "add verify")
+    repo.edit("io.h", struct, "")
+    assert "NOTICE" not in repo.series("export")
+
+
+def test_base_kernel_keeps_no_deleted_definition(repo):
+    repo.edit("io.h", "/* io */\n", "/* io */\n\n#define old 8\n")
+    repo.series("export", "--patch", "add requests")
+    (repo.sources / "old.c").unlink()
+    repo.edit("Makefile", "drbd-y += old.o\n", "")
+    repo.series("export", "--patch", "drbd: remove the old engine", "--message", "Why.")
+    repo.edit("io.h", "\n#define old 8\n", "")
+    repo.series("export")
+    assert not repo.having("#define old")
+
+
 def test_deleted_file_never_existed(repo):
     (repo.sources / "verify.c").unlink()
     repo.edit("Makefile", "drbd-y += verify.o\n", "")

@@ -865,10 +865,10 @@ attribute-sets:
         doc: Take the new part as in sync.
       - name: al-stripes
         type: u32
-        doc: Stripes of the activity log. Default 1, at most 1024.
+        doc: Stripes of the activity log, at most 1024. Unchanged if absent.
       - name: al-stripe-size
         type: u32
-        doc: Size of such a stripe in KiB. Default 32, 4 to 16777216.
+        doc: Size of such a stripe in KiB, 4 to 16777216. Unchanged if absent.
   - name: state-info
     enum-name:
     doc: Status of a device.

@@ -341,11 +341,11 @@ static int meta_index(const struct node *n)
 }
 
 /* An internal bitmap covers the metadata too. With any more room, the device would be larger than on other nodes. */
-static u64 meta_sectors(u64 data_sectors)
+static u64 meta_sectors(const struct node *n, u64 data_sectors)
 {
 	u64 meta = 72;
 
-	while (meta < 72 + drbd_md_bitmap_sectors(data_sectors + meta, world.slots, PAGE_SIZE))
+	while (meta < 72 + drbd_md_bitmap_sectors(data_sectors + meta, world.slots, n->bitmap_block))
 		meta += PAGE_SECTORS;
 	return meta;
 }
@@ -395,14 +395,14 @@ void disk_create(struct node *n, int vol, bool thin, bool in_sync)
 	struct drbd_sb sb = {
 		.current_uuid = thin ? DAY0_UUID : FRESH_UUID, .node_id = -1, .al_nr_extents = 257,
 		.flags = DRBD_MDF_AL_CLEAN | (in_sync && thin ? DRBD_MDF_CONSISTENT | DRBD_MDF_WAS_UP_TO_DATE : 0),
-		.layout = { .bm_bytes_per_bit = PAGE_SIZE, .bm_max_peers = world.slots, .al_stripes = 1,
+		.layout = { .bm_bytes_per_bit = n->bitmap_block, .bm_max_peers = world.slots, .al_stripes = 1,
 			    .al_stripe_size_4k = 8 },
 	};
 	struct drbd_md_area area;
 	u8 junk[SECTOR_SIZE] __aligned(8);
 
-	r->data = store_new(sectors + (n->external ? 0 : meta_sectors(sectors)), n->cache);
-	r->meta = n->external ? store_new(max_t(u64, 2048, meta_sectors(sectors + MAX_GROWTH)), n->cache) : r->data;
+	r->data = store_new(sectors + (n->external ? 0 : meta_sectors(n, sectors)), n->cache);
+	r->meta = n->external ? store_new(max_t(u64, 2048, meta_sectors(n, sectors + MAX_GROWTH)), n->cache) : r->data;
 	r->meta_known_at = r->meta->sectors;
 	r->data_sectors = sectors;
 	for (int i = 0; !thin && !in_sync && i < 16; i++) {
@@ -429,7 +429,7 @@ void disk_grow(struct node *n, int vol)
 	if (sb_read(n, vol, r->meta->sectors, &sb, &area))
 		r->meta_known_at = r->meta->sectors;
 	r->data_sectors = world.sectors[vol];
-	store_grow(r->data, r->data_sectors + (n->external ? 0 : meta_sectors(r->data_sectors)));
+	store_grow(r->data, r->data_sectors + (n->external ? 0 : meta_sectors(n, r->data_sectors)));
 	if (r->data->bdev)
 		set_capacity(r->data->bdev->bd_disk, r->data->sectors);
 }
@@ -448,7 +448,7 @@ static void sb_find(struct node *n, int vol, struct drbd_sb *sb, struct drbd_md_
 static void al_to_bitmap(struct node *n, int vol, const struct drbd_sb *sb, const struct drbd_md_area *area, u8 *bitmap)
 {
 	static u32 extents[4096];
-	size_t per_extent = 128 * sb->layout.bm_max_peers, size = area->bitmap_sectors * SECTOR_SIZE;
+	size_t bits = (4 << 20) / n->bitmap_block, slots = sb->layout.bm_max_peers, size = area->bitmap_sectors * SECTOR_SIZE;
 	struct drbd_al_ring ring;
 	u32 newest;
 	void *log;
@@ -460,10 +460,13 @@ static void al_to_bitmap(struct node *n, int vol, const struct drbd_sb *sb, cons
 	if (found < 0 && !world.ruined)
 		failure("activity log unusable", "apply-al on n%d/%d: %d", n->id, vol, found);
 	for (u32 i = 0; found > 0 && i < ARRAY_SIZE(extents); i++) {
-		if (extents[i] == DRBD_AL_FREE || extents[i] * per_extent >= size)
+		if (extents[i] == DRBD_AL_FREE || extents[i] * bits / 32 * slots * 4 >= size)
 			continue;
 		say(1, "n%d/%d: apply-al marks extent %u", n->id, vol, extents[i]);
-		memset(bitmap + extents[i] * per_extent, 0xff, min(per_extent, size - extents[i] * per_extent));
+		/* The slots are interleaved in words of 32 bits. */
+		for (size_t bit = extents[i] * bits; bit < (extents[i] + 1) * bits; bit++)
+			for (size_t slot = 0, at = bit / 32 * slots * 4 + bit % 32 / 8; slot < slots && at < size; slot++, at += 4)
+				bitmap[at] |= 1 << bit % 8;
 	}
 	free(log);
 }
@@ -478,7 +481,7 @@ void disk_apply_al(struct node *n, int vol)
 
 	sb_find(n, vol, &sb, &old);
 	old.bitmap_sectors = min_t(s64, old.bitmap_sectors,
-				   drbd_md_bitmap_sectors(n->vol[vol].data->sectors, world.slots, PAGE_SIZE));
+				   drbd_md_bitmap_sectors(n->vol[vol].data->sectors, world.slots, n->bitmap_block));
 	bitmap_sectors = old.bitmap_sectors;
 	bitmap = store_read(s, old.bitmap, bitmap_sectors);
 	if (sb.flags & DRBD_MDF_PRIMARY_IND)

@@ -178,7 +178,8 @@ static void track_who_is_behind(int vol)
 		for_each_id(peer, n->view.connected) {
 			struct node *m = world.node[peer];
 
-			if (!m->vol[vol].behind && good_disks_of(m, vol) & ID(n) && good_disks_of(n, vol) & ID(m))
+			/* Across a cut, they only see each other as they were before. */
+			if (!m->vol[vol].behind && good_disks_of(m, vol) & ID(n) && good_disks_of(n, vol) & ID(m) && !net_is_cut(n, m))
 				n->vol[vol].behind = false;
 		}
 	}
@@ -614,6 +615,10 @@ static void check_write(struct io *w)
 	if (w->dropped || PROTOCOL != DRBD_PROTOCOL_C)
 		find_excuses(w->dropped);
 	generation[w->id] = uuids_of(n, w->vol)->exposed;
+	/* With the protocol of 8.4, the peer starts the generations of a Primary without a disk, and its ack may overtake the UUID. */
+	if (world.max_protocol <= DRBD_PROTO_84_MAX && n->view.vol[w->vol].disk < DRBD_D_NEGOTIATING)
+		for_each_id(id, promised_disks(w))
+			generation[w->id] = uuids_of(world.node[id], w->vol)->current_uuid;
 	if (!world.ruined)
 		check_tracked(w);
 }

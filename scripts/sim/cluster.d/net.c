@@ -251,6 +251,11 @@ u64 net_alive_since(const struct node *a, const struct node *b)
 	       !drbd_transport_aborted(&end->other->owner->transport) ? end->since : 0;
 }
 
+bool net_is_cut(const struct node *a, const struct node *b)
+{
+	return blocked[a->id][b->id] || blocked[b->id][a->id];
+}
+
 /* Does a node count on a connection that its peer has given up? */
 bool net_loss_unnoticed(void)
 {
@@ -653,7 +658,6 @@ static void net_stats(struct drbd_transport *t, enum drbd_stream stream, struct 
 	stats->unacked_send = stats->send_buffer_used;
 }
 
-static void net_init_path(struct drbd_path *path) { }
 static int net_add_path(struct drbd_transport *t, struct drbd_path *path) { return 0; }
 static void net_remove_path(struct drbd_transport *t, struct drbd_path *path) { }
 static int net_set_conf(struct drbd_transport *t, const struct drbd_transport_conf *conf) { return 0; }
@@ -665,7 +669,6 @@ static struct drbd_transport_class net_class = {
 	.path_size = sizeof(struct drbd_path),
 	.init = net_transport_init,
 	.exit = net_transport_exit,
-	.init_path = net_init_path,
 	.connect = net_connect,
 	.start = net_start,
 	.close = net_close,

@@ -126,12 +126,13 @@ void jobs_kill(const struct life *life)
 			sim_thread_kill(tasks[n]);
 }
 
+/* The step "rename" appends a "+" for a while. */
 struct life *life_by_name(const char *name)
 {
 	struct life *life;
 
 	list_for_each_entry(life, &world.lives, list)
-		if (!strcmp(life->name, name))
+		if (strlen(life->name) == strcspn(name, "+") && !strncmp(life->name, name, strlen(life->name)))
 			return life;
 	return NULL;
 }
@@ -232,6 +233,7 @@ void nodes_init(void)
 	our_events = *driver_events;
 	our_events.state_change = state_changed;
 	drbd_event_ops = &our_events;
+	listener_init();
 }
 
 int node_attach(struct life *life, int vol)
@@ -414,8 +416,8 @@ static bool outdate_volume(struct node *n, int vol)
 		return true;
 	}
 	n->vol[vol].outdated = true;
-	return disk == DRBD_D_INCONSISTENT ||
-	       (disk > DRBD_D_INCONSISTENT && succeeded(ADMIN(n->life, vol, NONE, outdate)));
+	/* The command fails for an Inconsistent disk, which is good enough. */
+	return disk >= DRBD_D_INCONSISTENT && (succeeded(ADMIN(n->life, vol, NONE, outdate)) || disk == DRBD_D_INCONSISTENT);
 }
 
 static bool has_good_data(const struct node *n, int vol, const struct node *without)

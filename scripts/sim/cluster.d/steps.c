@@ -120,11 +120,16 @@ static void do_node(struct step *s)
 	if (s->number[0] >= DRBD_NODES || world.node[s->number[0]])
 		bad_schedule(s->text, "bad node id");
 	*n = (struct node){ .id = s->number[0], .diskless = flag(s, "diskless"), .external = flag(s, "external"),
-			    .cache = flag(s, "cache"), .peers = world.nodes };
+			    .cache = flag(s, "cache"), .bitmap_block = PAGE_SIZE, .peers = world.nodes };
 	for_each_member(m)
 		m->peers |= ID(n);
 	world.node[n->id] = n;
 	world.nodes |= ID(n);
+}
+
+static void do_bitmap_block(struct step *s)
+{
+	s->node->bitmap_block = s->number[0] << 10;
 }
 
 static void do_volume(struct step *s)
@@ -164,7 +169,7 @@ static void do_world(struct step *s)
 	static const struct { const char *name; u64 *value, unit; } values[] = {
 		{ "net-latency", &world.net_latency, USEC }, { "disk-latency", &world.disk_latency, USEC },
 		{ "helper-latency", &world.helper_latency, USEC }, { "net-buffer", &world.net_buffer, 1024 },
-		{ "protocol", &world.max_protocol, 1 },
+		{ "net-buffer-bytes", &world.net_buffer, 1 }, { "protocol", &world.max_protocol, 1 },
 	};
 
 	for (int i = 0; i < ARRAY_SIZE(values); i++)
@@ -324,6 +329,16 @@ static void __noreturn unrest_failure(const char *class, const char *when)
 	failure(class, "%s (%s)", unrest, when);
 }
 
+static bool has_bits(struct node *n)
+{
+	u64 sectors;
+
+	for_each_id(peer, n->peers)
+		if (node_out_of_sync(n, 0, peer, &sectors))
+			return true;
+	return false;
+}
+
 /* For what the operator at the end of a schedule, or a timeout, would cover up */
 static void do_expect(struct step *s)
 {
@@ -342,8 +357,16 @@ static void do_expect(struct step *s)
 	for_each_volume(v)
 		if (flag(s, "good") && s->node->vol[v].lowered)
 			why = UNREST("not as expected: a good disk was outdated", "n%d/%d", s->node->id, v);
+	for_each_volume(v)
+		if (flag(s, "synced") && s->node->view.vol[v].disk == DRBD_D_INCONSISTENT)
+			why = UNREST("not as expected: Inconsistent", "n%d/%d", s->node->id, v);
+	for_each_volume(v)
+		if (flag(s, "uptodate") && s->node->view.vol[v].disk != DRBD_D_UP_TO_DATE)
+			why = UNREST("not as expected: not UpToDate", "n%d/%d", s->node->id, v);
 	if (flag(s, "partial") && node_received(s->node, 0) >= world.sectors[0])
 		why = UNREST("not as expected: a full resync", "n%d", s->node->id);
+	if (flag(s, "marked") && !has_bits(s->node))
+		why = UNREST("not as expected: no bits are set", "n%d", s->node->id);
 	if (why)
 		unrest_failure(why, s->text);
 }
@@ -377,7 +400,19 @@ static void do_start(struct step *s)
 	why = wait_for(why_not_connected, 60 * SEC);
 	if (why)
 		unrest_failure(why, "at the start");
-	if (!world.day0 && flag(s, "sync")) {
+	if (!world.day0 && flag(s, "sync") && flag(s, "invalidate")) {
+		struct node *last = first;
+
+		for_each_member(n)
+			last = n;
+		for_each_volume(v) {
+			if (draw(2))
+				ADMIN(first->life, v, last->id, invalidate_peer, true);
+			else
+				ADMIN(last->life, v, NONE, invalidate,
+				      &(struct drbd_invalidate_parms){ DRBD_UNSET, true });
+		}
+	} else if (!world.day0 && flag(s, "sync")) {
 		if (draw(2) && succeeded(ADMIN(first->life, NONE, NONE, primary, true)))
 			ADMIN(first->life, NONE, NONE, secondary, false);
 		else
@@ -412,6 +447,16 @@ static void demote(struct life *life, bool force)
 	if (app_close(life, 20 * SEC) && !force)
 		ADMIN(life, NONE, NONE, secondary, false);
 	life->closing--;
+}
+
+static void do_secondary_busy(struct life *life, struct step *s)
+{
+	u64 begun = sim_now();
+	int rv = ADMIN(life, NONE, NONE, secondary, false);
+
+	if (rv != DRBD_SS_DEVICE_IN_USE || sim_now() - begun > 100 * MSEC)
+		failure("a demotion under a writer is not refused at once", "%d after %llu ms", rv,
+			(unsigned long long)(sim_now() - begun) / MSEC);
 }
 
 static void do_secondary(struct life *life, struct step *s) { demote(life, flag(s, "force")); }
@@ -465,6 +510,50 @@ static void do_add_twice(struct life *life, struct step *s)
 	ADMIN(life, NONE, peer, del_peer, true);
 }
 
+static void do_rename(struct life *life, struct step *s)
+{
+	char name[DRBD_NAME_SIZE];
+	struct call call;
+
+	if (!call_begin(&call, life, NONE, NONE, "rename_resource"))
+		return;
+	snprintf(name, sizeof(name), "%s+", life->name);
+	drbd_nl_commands()->rename_resource(&call.cmd, name);
+	sim_sleep(s->number[0] * MSEC);
+	call_end(&call, "rename_resource", drbd_nl_commands()->rename_resource(&call.cmd, life->name));
+}
+
+static void do_extra_volume(struct life *life, struct step *s)
+{
+	struct drbd_device_conf conf;
+
+	drbd_options_default(&drbd_device_options, &conf);
+	for (u64 i = 0; i < s->number[0] && world.volumes < VOLUMES; i++) {
+		ADMIN(life, world.volumes, NONE, new_minor, &conf);
+		ADMIN(life, world.volumes, NONE, del_minor);
+	}
+}
+
+static void do_listen(struct life *life, struct step *s)
+{
+	for (u64 i = 0; i < s->number[0]; i++)
+		listener_join(life);
+}
+
+static void do_flap_quorum(struct life *life, struct step *s)
+{
+	struct drbd_res_opts opts = {};
+	struct drbd_option_change change = { .values = &opts };
+
+	for (int i = 0; i < drbd_res_options.count; i++)
+		if (!strcmp(drbd_res_options.options[i].name, "quorum"))
+			change.given = BIT_ULL(i);
+	for (u64 i = 0; i < 2 * s->number[0]; i++) {
+		opts.quorum = i % 2 ? DRBD_QUORUM_OFF : DRBD_QUORUM_ALL;
+		ADMIN(life, NONE, NONE, resource_options, &change);
+	}
+}
+
 static void do_attach(struct life *life, struct step *s)
 {
 	if (life->busy || !life->configured)
@@ -492,6 +581,16 @@ static void do_detach(struct life *life, struct step *s)
 		judge_detach_ended(s->node, s->vol);
 }
 
+/* As a script does that waits for disk:Diskless */
+static void do_del_minor(struct life *life, struct step *s)
+{
+	for (node_look(s->node); s->node->view.vol[s->vol].disk != DRBD_D_DISKLESS; node_look(s->node))
+		sim_sleep(MSEC);
+	if (!succeeded(ADMIN(life, s->vol, NONE, del_minor)))
+		failure("a Diskless volume cannot be deleted", "n%d/%d", s->node->id, s->vol);
+	life->configured = false;
+}
+
 static void do_outdate(struct life *life, struct step *s)
 {
 	s->node->vol[s->vol].outdated = true;
@@ -507,6 +606,55 @@ static void do_invalidate_peer(struct life *life, struct step *s)
 {
 	if (!s->node->diskless && !judge_is_stale(s->node))
 		GIVE_UP(life, s->peer, s->vol, s->peer->id, invalidate_peer, true);
+}
+
+/* As LINSTOR gives a disk to a diskless node: the peers get a bitmap slot for it, then it attaches. */
+static void do_add_disk(struct life *life, struct step *s)
+{
+	const struct drbd_option_change change = { .given = BIT_ULL(drbd_peer_device_options.count) - 1,
+						   .values = &world.peer_conf };
+	struct node *n = life->node;
+
+	if (!n->diskless)
+		return;
+	for_each_id(peer, n->peers)
+		for_each_volume(v)
+			if (!world.node[peer]->life ||
+			    !succeeded(ADMIN(world.node[peer]->life, v, n->id, peer_device_options, &change)))
+				return;
+	judge_replace(n);
+	n->diskless = false;
+	n->replaced = true;
+	for_each_volume(v) {
+		disk_create(n, v, world.day0, false);
+		disk_plug(life, v);
+	}
+	for_each_volume(v)
+		node_attach(life, v);
+}
+
+/* As LINSTOR takes the disk from a node and gives it another one, but at once. */
+static void do_swap_disk(struct life *life, struct step *s)
+{
+	struct drbd_peer_device_conf conf = world.peer_conf;
+	const struct drbd_option_change change = { .given = BIT_ULL(drbd_peer_device_options.count) - 1, .values = &conf };
+	struct node *n = life->node;
+
+	for_each_volume(v)
+		if (n->diskless || !judge_give_up(n, v, "the disk is destroyed") ||
+		    !succeeded(ADMIN(life, v, NONE, detach, &(struct drbd_detach_parms){})))
+			return;
+	sim_sleep(s->number[0] * MSEC);
+	conf.bitmap = false;
+	for_each_id(peer, n->peers)
+		for_each_volume(v)
+			while (world.node[peer]->life &&
+			       ADMIN(world.node[peer]->life, v, n->id, peer_device_options, &change) == DRBD_ERR_INVALID_REQUEST)
+				sim_sleep(MSEC);
+	n->diskless = true;
+	do_add_disk(life, s);
+	for_each_volume(v)
+		n->vol[v].faulty = false;
 }
 
 static void do_verify(struct life *life, struct step *s)
@@ -737,17 +885,21 @@ static void do_load(struct step *s)
 static const struct verb verbs[] = {
 	{ "seed", "#", "decides all timing", .setup = true },
 	{ "node", "# [diskless] [external] [cache]", "a node id; external metadata; a volatile cache", do_node, .setup = true },
+	{ "bitmap-block", "n#", "KiB per bit in its metadata; the default is 4", do_bitmap_block, .setup = true },
 	{ "volume", "#", "KiB; the default is one of 1 MiB", do_volume, .setup = true },
 	{ "unlink", "np", "no connection between these is configured", do_unlink, .setup = true },
 	{ "option", "ww", "any option of drbdsetup, in the kernel's units, on all nodes", do_option, .setup = true },
-	{ "world", "w#", "{net,disk,helper}-latency in us, net-buffer in KiB, spare-slots, protocol version", do_world, .setup = true },
+	{ "world", "w#", "{net,disk,helper}-latency in us, net-buffer in KiB, net-buffer-bytes, spare-slots, protocol version", do_world, .setup = true },
 	{ "allow", "w", "torn blocks; overlap of requests; reckless: the last good disk may fail", do_allow, .setup = true },
-	{ "start", " [day0] [sync]", "create, connect, and skip the initial sync, or only begin it", do_start },
+	{ "start", " [day0] [sync] [invalidate]",
+	  "create, connect, and skip the initial sync, or only begin it; invalidate: as with 8.4", do_start },
 	{ "wait", "#", "ms", do_wait },
 	{ "settle", "", "wait until all is in sync, or nothing happens for 5 s", do_settle },
-	{ "expect", "n# [secondary] [connected] [alone] [idle] [good] [partial]",
+	{ "expect", "n# [secondary] [connected] [alone] [idle] [good] [synced] [uptodate] [partial] [marked]",
 	  "fail unless it is so after ms; idle: no request is pending; good: never outdated or resynced; "
-	  "partial: has received less than the size of volume 0", do_expect },
+	  "synced: no disk is Inconsistent; uptodate: all are UpToDate; "
+	  "partial: has received less than the size of volume 0; "
+	  "marked: has bits in volume 0", do_expect },
 	{ "read", "v##", "sector and count; all requests go to each Primary, and are not waited for", do_io },
 	{ "write", "v## [fua] [preflush]", "", do_io },
 	{ "zero", "v##", "", do_io },
@@ -759,13 +911,21 @@ static const struct verb verbs[] = {
 	{ "close", "N", "", .command = do_close },
 	{ "primary", "N [force]", "and read back the last writes", .command = do_primary },
 	{ "secondary", "N [force]", "", .command = do_secondary },
+	{ "secondary-busy", "N", "without closing; fail unless that is refused at once", .command = do_secondary_busy },
 	{ "up", "N", "drbdadm adjust", .command = do_up },
 	{ "down", "N", "", .command = do_down },
 	{ "connect", "Np [tentative]", "", .command = do_connect },
 	{ "disconnect", "Np [force]", "", .command = do_disconnect },
 	{ "add-twice", "N#", "two new-peer at once for an unlinked node, then del-peer", .command = do_add_twice },
+	{ "rename", "N#", "and back after ms; other commands do not find it meanwhile", .command = do_rename },
+	{ "extra-volume", "N#", "new-minor and del-minor, so many times", .command = do_extra_volume },
+	{ "listen", "N#", "get the initial state for events, so many times", .command = do_listen },
+	{ "flap-quorum", "N#", "set quorum to all and off, so many times", .command = do_flap_quorum },
 	{ "attach", "Nv", "", .command = do_attach },
 	{ "detach", "Nv [force]", "like the next three, fail and replace: not the last good disk", .command = do_detach },
+	{ "del-minor", "Nv", "as soon as it is Diskless; up creates it again", .command = do_del_minor },
+	{ "add-disk", "N", "to a diskless node, thin if the others are; needs spare-slots", .command = do_add_disk },
+	{ "swap-disk", "N#", "detach, wait ms, free its bitmap slots, add-disk", .command = do_swap_disk },
 	{ "outdate", "Nv", "", .command = do_outdate },
 	{ "invalidate", "Nv", "", .command = do_invalidate },
 	{ "invalidate-remote", "Npv", "", .command = do_invalidate_peer },
@@ -958,7 +1118,7 @@ static bool come_to_rest(bool keep_primary, const char *when)
 			if (keep_primary && ((n->life && n->life->failed) || primaries > 1))
 				return true;
 		}
-		operate(keep_primary, round >= 2 && !keep_primary);
+		operate(keep_primary, round >= 2);
 		why = wait_for(why_not_at_rest, round < 6 ? 8 * SEC : 60 * SEC);
 		if (world.ruined && round >= 3)
 			return false;

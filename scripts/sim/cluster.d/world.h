@@ -78,6 +78,7 @@ struct replica {
 struct node {
 	int id, boots;
 	bool diskless, external, cache, replaced;
+	u32 bitmap_block;		/* bytes per bit */
 	u32 peers;			/* those in its configuration */
 	u32 writers;			/* peers whose writes may be in its cache */
 	u64 hangs_until, refuses_until;
@@ -235,6 +236,10 @@ bool node_out_of_sync(struct node *n, int vol, int peer, u64 *sectors);
 int node_helper(char **argv, char **envp);
 void nodes_print(void);
 
+/* listener.c */
+void listener_init(void);
+void listener_join(struct life *life);
+
 /* net.c */
 void net_init(void);
 void net_exit(void);
@@ -245,6 +250,7 @@ void net_reset(struct life *life, int peer);
 void net_crash(struct life *life);
 void net_pages_reused(struct life *life, u32 stamp);
 u64 net_alive_since(const struct node *a, const struct node *b);
+bool net_is_cut(const struct node *a, const struct node *b);
 bool net_loss_unnoticed(void);
 
 /* disk.c */

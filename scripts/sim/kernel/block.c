@@ -123,7 +123,7 @@ int device_add_disk(struct device *parent, struct gendisk *gendisk,
 	WARN_ON(find_disk(disk_devt(gendisk)));
 	gendisk->part0->bd_dev = disk_devt(gendisk);
 	set_bit(GD_ADDED, &gendisk->state);
-	list_add_tail(&to_disk(gendisk)->link, &disks);
+	list_add(&to_disk(gendisk)->link, &disks);
 	return 0;
 }
 

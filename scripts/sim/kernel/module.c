@@ -26,7 +26,7 @@ int param_set_uint(const char *value, const struct kernel_param *param)
 	return kstrtouint(value, 0, param->arg);
 }
 
-static int param_set_bool(const char *value, const struct kernel_param *param)
+int param_set_bool(const char *value, const struct kernel_param *param)
 {
 	*(bool *)param->arg = *value && strchr("1yY", *value);
 	return 0;

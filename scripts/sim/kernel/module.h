@@ -27,16 +27,21 @@ struct kernel_param {
 	size_t size;
 };
 
+#define KERNEL_PARAM_OPS_FL_NOARG	1
+
 struct kernel_param_ops {
+	unsigned int flags;
 	int (*set)(const char *value, const struct kernel_param *param);
 	int (*get)(char *to, const struct kernel_param *param);
 };
 
 extern const struct kernel_param_ops param_ops_bool, param_ops_uint,
 	param_ops_string;
+int param_set_bool(const char *value, const struct kernel_param *param);
 int param_set_uint(const char *value, const struct kernel_param *param);
 
 #define param_ops_int	param_ops_uint
+#define param_get_bool	NULL
 #define param_get_uint	NULL
 #define sim_param(name, ops, arg, size)					\
 	static const struct kernel_param *const sim_param_##name	\
