@@ -376,13 +376,14 @@ def test_84_checksum_resync(cluster, kind):
 @kinds()
 def test_84_thin_resync(cluster, kind):
     """The last discard of a thin resync is acknowledged in thousands of packets, all before the end is reported."""
-    _, pair = mixed_pair(cluster, kind, disk={"rs-discard-granularity": "4096"}, disks=(24 << 20,))
-    for source, target in pair.both_ways():
-        source.sh("blkdiscard -f -z -l 23M /dev/vda")
-        count = len(resyncs(source))
-        pair.adm(target, "invalidate")
-        pair.identical()
-        assert len(resyncs(source)) == count + 1
+    lab, pair = mixed_pair(cluster, kind, disk={"rs-discard-granularity": "4096"}, disks=(24 << 20,))
+    # Not the other way: as a target, 8.4 calls inc_unacked() only after it has submitted the discard, and fails an assertion.
+    target, source = lab
+    source.sh("blkdiscard -f -z -l 23M /dev/vda")
+    count = len(resyncs(source))
+    pair.adm(target, "invalidate")
+    pair.identical()
+    assert len(resyncs(source)) == count + 1
 
 
 def diverge(lab, pair, first, second, blocks=(8, 8), stays_primary=False):
