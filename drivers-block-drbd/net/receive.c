@@ -673,7 +673,7 @@ void drbd_ping_work(struct work_struct *work)
 	/* Pairs with test_bit_acquire() on the control stream. */
 	smp_mb__before_atomic();
 	set_bit(DRBD_CONN_PING_SENT, &conn->flags);
-	/* If the timer has expired before the bit was set, nobody rearms it. */
+	/* The timer may have expired before DRBD_CONN_PING_SENT was set. */
 	drbd_transport_timer_rearm(conn->transport);
 	drbd_send_packet(conn, DRBD_P_PING, DRBD_NO_VOLUME, NULL, NULL, 0);
 }
