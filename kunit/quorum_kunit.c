@@ -59,7 +59,7 @@ static const struct vote_row vote_rows[] = {
 	{ "Consistent", ESTABLISHED(CONSISTENT), 0, B | E | S, 1, 1, 'P', 'P' },
 	{ "Outdated", ESTABLISHED(OUTDATED), 0, B | E | S, 1, 1, 'P', 'P' },
 	{ "Inconsistent", ESTABLISHED(INCONSISTENT), 0, B | E | S, 1, 1, 'P', 'P' },
-	{ "lost its disk", ESTABLISHED(DISKLESS), 0, B | E | S, 1, 1, 'P', 'D' },
+	{ "lost its disk", ESTABLISHED(DISKLESS), 0, B | E | S, 1, 1, 'P', 'K' },
 	{ "Failed", ESTABLISHED(FAILED), 0, B | E | S, 1, 1, 'P', 'P' },
 	{ "Negotiating", ESTABLISHED(NEGOTIATING), 0, B | E | S, 1, 1, 'P', 'P' },
 	{ "tiebreaker", ESTABLISHED(DISKLESS), NO_BITMAP, E, 1, 1, 'D', 'D' },
@@ -260,7 +260,16 @@ static const struct decide_row decide_rows[] = {
 	/* Both may be UpToDate by now. */
 	{ 'D', "Uq O O", MAJ, OFF, 1, 1, 3, 2, 0, 1, 1, 1, 'N' },
 	{ 'D', "U O O", MAJ, OFF, 1, 1, 3, 2, 0, 1, 1, 0, '-' },
-	{ 'D', "F U", MAJ, OFF, 1, 1, 1, 1, 0, 1, 1, 1, '-' },
+	{ 'D', "F U", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 1, '*' },
+	{ 'D', "F U U K", MAJ, OFF, 0, 0, 4, 3, 0, 2, 2, 0, '-' },
+	/* Suffixes: "?" has an unknown UUID, "!" was outdated by force. */
+	{ 'U', "F K", MAJ, OFF, 0, 0, 3, 2, 0, 2, 1, 1, '-' },
+	{ 'U', "F? K", MAJ, OFF, 0, 0, 3, 2, 0, 1, 1, 0, '-' },
+	{ 'U', "F? O", MAJ, OFF, 0, 0, 3, 2, 0, 1, 1, 0, '-' },
+	{ 'U', "F? K", MAJ, OFF, 1, 1, 3, 2, 0, 2, 1, 1, '-' },
+	{ 'U', "F? F?", MAJ, OFF, 0, 0, 3, 2, 0, 3, 1, 1, '-' },
+	{ 'U', "F? O!", MAJ, OFF, 0, 0, 2, 2, 0, 2, 1, 1, '-' },
+	{ 'D', "U O! O!", MAJ, OFF, 0, 0, 1, 1, 0, 1, 1, 1, '-' },
 	{ 'D', "Pq K", MAJ, OFF, 0, 1, 2, 2, 0, 1, 0, 0, '-' },
 	{ 'D', "U K M M", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 0, '-' },
 	/* A quorate peer only counts on a diskless node. */
@@ -359,7 +368,11 @@ static void quorum_decide_test(struct kunit *test)
 	for (p = row->peers; *p; p++) {
 		if (*p == 'q')
 			nodes[id - 1].quorate = true;
-		if (*p == 'q' || *p == ' ')
+		if (*p == '?')
+			nodes[id - 1].unknown_uuid = true;
+		if (*p == '!')
+			self.forced_out |= drbd_node_mask(id - 1);
+		if (strchr("q?! ", *p))
 			continue;
 		if (id == 3)
 			id = DRBD_NODES - 5;

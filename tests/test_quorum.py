@@ -163,6 +163,43 @@ def test_departures(cluster, nodes, diskless, steps, quorate):
     finish(lab, resource)
 
 
+def test_force_after_restart(cluster):
+    """The only node that comes back from a shutdown of the cluster is promoted by force, and the others follow it later."""
+    lab, resource, _ = quorate_cluster(cluster, options={"on-no-quorum": "io-error"})
+    for node in lab:
+        node.sh(f"drbdadm down {resource.name}")
+    lab[0].sh(f"drbdadm up {resource.name}")
+    assert lab[0].run(f"drbdadm primary {resource.name}").rc
+    lab[0].sh(f"drbdadm primary --force {resource.name}")
+    Fio(resource.device, MIB).write(lab[0])
+    resource.secondary(lab[0])
+    for node in lab[1], lab[2]:
+        node.sh(f"drbdadm up {resource.name}")
+    all_up_to_date(resource, resource.members)
+    finish(lab, resource)
+
+
+def test_detached_voter(cluster):
+    """A node that has lost its disk gives quorum back to the Primary, but none to a node that has missed writes."""
+    lab, resource, _ = quorate_cluster(cluster, options={"on-no-quorum": "io-error"})
+    primary, voter, stale = lab
+    stale.sh(f"drbdadm down {resource.name}")
+    resource.primary(primary)
+    Fio(resource.device, MIB).write(primary)
+    voter.sh(f"drbdadm detach {resource.name}")
+    for other in voter, stale:
+        lab.cut(primary.number, other.number)
+    voter.sh(f"drbdsetup disconnect {resource.name} {primary.number} --force")
+    primary.sh(f"drbdsetup disconnect {resource.name} {voter.number} --force")
+    stale.sh(f"drbdadm up {resource.name}")
+    wait_view(resource, stale, lambda seen: seen[2][voter.name][0] == "Connected", "does not connect")
+    assert not has_quorum(resource, stale) and not has_quorum(resource, primary)
+    rejoin(lab, resource, primary, [voter])
+    primary.wait_until(f"drbdsetup status {resource.name} --verbose | grep -q quorum:yes")
+    resource.secondary(primary)
+    finish(lab, resource)
+
+
 def test_diskless_follows_its_peer(cluster):
     """A diskless Primary with a single peer loses and regains quorum together with that peer."""
     lab, resource, _ = quorate_cluster(cluster, 3, [2], {"on-no-quorum": "io-error"})

@@ -266,6 +266,7 @@ int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag);
 
 /* uuid.c */
 bool drbd_uuid_revise_claim(struct drbd_peer_device *pd);
+bool drbd_peer_primary_overtaken(struct drbd_peer_device *pd);
 void drbd_handshake_applied(struct drbd_resource *res);
 bool drbd_peer_uuids_expected(struct drbd_connection *conn, bool *connecting);
 void drbd_reconnect_if_attached_outdated(struct drbd_peer_device *pd,

@@ -94,6 +94,17 @@ static void drbd_state_refresh_inputs(struct drbd_states *st)
 	}
 }
 
+static bool drbd_voter_uuid_unknown(const struct drbd_device *dev,
+				    const struct drbd_state_dev *sd,
+				    const struct drbd_state_pd *sp)
+{
+	if (sd->new.disk <= DRBD_D_ATTACHING)
+		return !drbd_uuid_equal(sp->current_uuid, sd->exposed_uuid);
+	return sp->new.disk <= DRBD_D_NEGOTIATING &&
+	       (!sp->current_uuid ||
+		drbd_uuid_is_behind(&dev->uuids, sp->current_uuid));
+}
+
 static void drbd_state_compute_quorum(struct drbd_states *st, unsigned int d,
 				      struct drbd_quorum_result *result)
 {
@@ -113,6 +124,7 @@ static void drbd_state_compute_quorum(struct drbd_states *st, unsigned int d,
 		.intentional_diskless = dev && dev->conf.intentional_diskless,
 		.had_quorum = sd->old.have_quorum,
 		.members = st->s.new.members,
+		.forced_out = st->s.new.forced_out,
 	};
 	unsigned int c, i;
 
@@ -138,6 +150,7 @@ static void drbd_state_compute_quorum(struct drbd_states *st, unsigned int d,
 		node->doubted = pd && !dev->uuids.slots[id].uuid &&
 				dev->doubted & drbd_node_mask(id);
 		node->quorate = pd && pd->quorate;
+		node->unknown_uuid = pd && drbd_voter_uuid_unknown(dev, sd, sp);
 	}
 	drbd_quorum_count(&self, nodes, &counts);
 	drbd_quorum_decide(&options, &counts, sd->old.quorum, result);
@@ -156,6 +169,7 @@ static void drbd_state_published(struct drbd_states *st)
 			continue;
 		dev->io.valid = false;
 		WRITE_ONCE(dev->direct_reads, false);
+		dev->exposed.had_quorum |= st->s.quorum_on && sd->old.quorum;
 		for (i = 0; i < DRBD_NODES; i++)
 			dev->uuids.slots[i].flags = sd->slot_flags[i];
 	}
@@ -377,17 +391,9 @@ static void drbd_effect_send_state(struct drbd_peer_device *pd,
 				   const struct drbd_state_vector *snap)
 {
 	struct drbd_resource *res = pd->dev->res;
-	enum drbd_node_role role;
 
-	do {
-		role = READ_ONCE(res->st.s.old.role);
-		if (role != snap->new.role) {
-			/* Wait until the COMMIT has been sent. */
-			mutex_lock(&res->cluster.mutex);
-			mutex_unlock(&res->cluster.mutex);
-		}
-		drbd_send_state(pd, snap, DRBD_NEW, role);
-	} while (READ_ONCE(res->st.s.old.role) != role);
+	guard(mutex)(&res->cluster.role_mutex);
+	drbd_send_state(pd, snap, DRBD_NEW, READ_ONCE(res->st.s.old.role));
 }
 
 /*

@@ -257,6 +257,7 @@ void drbd_connect_commit(struct drbd_connection *conn)
 	lockdep_assert_held(&conn->res->st.lock);
 
 	drbd_connect_propose(conn, true);
+	st->s.new.forced_out &= ~drbd_node_mask(conn->node_id);
 	conn->connects++;
 	WRITE_ONCE(conn->handshakes, 0);
 	/* If the connection has failed meanwhile, the next one needs it. */
@@ -1026,6 +1027,8 @@ static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 	if (drbd_handshake_force_secondary(pd, disk) ||
 	    (pd->hs.outcome == DRBD_OUTCOME_CONNECT &&
 	     drbd_uuid_revise_claim(pd)))
+		pd->hs.outcome = DRBD_OUTCOME_RETRY;
+	if (r.outcome == DRBD_OUTCOME_CONNECT && drbd_peer_primary_overtaken(pd))
 		pd->hs.outcome = DRBD_OUTCOME_RETRY;
 	drbd_predict_peer_disk(pd);
 	pd->missed = DRBD_MISSED_NONE;

@@ -37,10 +37,12 @@ static void plan_copy_bitmap(const struct drbd_uuids *ids, int node,
 	}
 }
 
-static void plan_full_resync(const struct drbd_handshake *h, bool source,
+static void plan_full_resync(const struct drbd_handshake *h,
+			     const struct drbd_uuid_decision *d,
 			     struct drbd_bitmap_todo *todo)
 {
 	const struct drbd_uuid_compare_input *c = &h->c;
+	bool source = drbd_strategy_is_source(d->strategy);
 
 	if (drbd_uuid_unset(c->ids->current_uuid)) {
 		/* The disk's contents are unknown, except for resynced data. */
@@ -52,7 +54,8 @@ static void plan_full_resync(const struct drbd_handshake *h, bool source,
 	}
 	todo->op = DRBD_BITMAP_SET;
 	/* This allows resuming an interrupted full resync. */
-	if (source && !drbd_uuid_unset(c->view->current_uuid))
+	if (source && !drbd_uuid_unset(c->view->current_uuid) &&
+	    d->rule != DRBD_RULE_JUST_CREATED_PEER)
 		todo->slot_uuid = c->view->current_uuid;
 }
 
@@ -100,7 +103,7 @@ void drbd_strategy_bitmap(const struct drbd_handshake *h,
 		break;
 	case DRBD_SOURCE_SET_BITMAP:
 	case DRBD_TARGET_SET_BITMAP:
-		plan_full_resync(h, drbd_strategy_is_source(d->strategy), todo);
+		plan_full_resync(h, d, todo);
 		break;
 	default:
 		break;
@@ -319,7 +322,7 @@ static bool would_lose_last_disk(const struct drbd_handshake *h,
 static bool would_outdate_newer_data(const struct drbd_handshake *h,
 				     enum drbd_strategy strategy)
 {
-	return (h->c.connecting || h->attach) && !h->stable && h->sb.quorate &&
+	return (h->c.connecting || h->attach) && !h->stable &&
 	       h->disk == DRBD_D_UP_TO_DATE &&
 	       h->peer_role != DRBD_ROLE_PRIMARY &&
 	       (h->attach || h->peer_disk == DRBD_D_OUTDATED ||

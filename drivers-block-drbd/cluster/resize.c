@@ -128,13 +128,13 @@ static void drbd_grow_resync_neighbors(struct drbd_device *dev)
 		/* Node ids must not make the better disk a SyncTarget. */
 		if (!pd || !pd->grown ||
 		    !(neighbors & drbd_node_mask(sc->node_id)) ||
-		    (sc->protocol > DRBD_PROTO_84_MAX &&
+		    (!drbd_state_conn_is_84(sc) &&
 		     drbd_state_pd(s, d, c)->old.disk != s->dev[d].old.disk))
 			continue;
 		peer.resolves = test_bit(DRBD_TRANSPORT_TIEBREAKER,
 					 &pd->conn->transport->flags);
 		/* An 8.4 peer decides before it learns of a later demotion. */
-		if (sc->protocol <= DRBD_PROTO_84_MAX)
+		if (drbd_state_conn_is_84(sc))
 			peer.primary |= READ_ONCE(pd->sizes_primary);
 		drbd_grow_start_resync(pd, !drbd_grow_is_source(&peer));
 	}

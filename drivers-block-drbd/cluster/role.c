@@ -32,6 +32,11 @@ static void drbd_role_modify(struct drbd_resource *res,
 
 	role->raised = false;
 	s->new.role = role->primary ? DRBD_ROLE_PRIMARY : DRBD_ROLE_SECONDARY;
+	for (c = 0; c < s->nconn; c++) {
+		if (role->flags & DRBD_ROLE_OUTDATE_PEERS &&
+		    s->conn[c].new.cstate != DRBD_C_CONNECTED)
+			s->new.forced_out |= drbd_node_mask(s->conn[c].node_id);
+	}
 	for (d = 0; role->primary && d < s->ndev; d++) {
 		bool good = false;
 		enum drbd_disk disk;

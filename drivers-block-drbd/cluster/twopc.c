@@ -202,7 +202,7 @@ static enum drbd_rv drbd_twopc_propose_remote(struct drbd_states *st,
 	}
 	/* An 8.4 peer asks to be promoted for each volume. */
 	if (change.mask & DRBD_STATE_PEER &&
-	    (all || st->s.conn[c].protocol <= DRBD_PROTO_84_MAX))
+	    (all || drbd_state_conn_is_84(&st->s.conn[c])))
 		st->s.conn[c].new.peer_role =
 			FIELD_GET(DRBD_STATE_PEER, change.val);
 	if (all && change.mask & DRBD_STATE_CONN && conn <= DRBD_C_CONNECTED)
@@ -385,6 +385,7 @@ static void drbd_twopc_propose(struct drbd_resource *res,
 	}
 	st->s.new.members = apply->members;
 	cl->reached = apply->members & ~apply->departed;
+	cl->last_primaries = apply->primary_nodes ?: cl->last_primaries;
 	if (apply->peer_outdated)
 		drbd_twopc_outdate_peer(res, msg->initiator);
 	st->s.weak = apply->outdate || (st->s.weak && apply->far_primary);

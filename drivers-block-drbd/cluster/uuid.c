@@ -627,6 +627,28 @@ bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 	return flags != drbd_volume_uuid_flags(pd);
 }
 
+/*
+ * A diskless Primary makes an Outdated disk with its UUID UpToDate again. If
+ * another node was promoted meanwhile, that one no longer counts this disk as a
+ * voter, and both would have quorum. Returns true if the connect has to wait.
+ */
+bool drbd_peer_primary_overtaken(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_resource *res = dev->res;
+
+	guard(spinlock_irq)(&res->st.lock);
+	return res->st.s.quorum_on && !pd->state.quorum &&
+	       pd->state.role == DRBD_ROLE_PRIMARY &&
+	       pd->state.disk == DRBD_D_DISKLESS &&
+	       drbd_req_disk(dev) == DRBD_D_OUTDATED &&
+	       drbd_uuid_equal(pd->uuids.current_uuid,
+			       dev->uuids.current_uuid) &&
+	       res->cluster.last_primaries &&
+	       !(res->cluster.last_primaries &
+		 drbd_node_mask(pd->conn->node_id));
+}
+
 static void drbd_check_after_connect(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
@@ -1127,7 +1149,7 @@ drbd_resync_request_pick_source(struct drbd_device *dev, bool *remind)
 
 	drbd_volume_uuid_env(dev, &env);
 	/* An 8.4 peer, which is the only one, goes by disk states alone. */
-	if (st->s.nconn == 1 && st->s.conn[0].protocol <= DRBD_PROTO_84_MAX &&
+	if (st->s.nconn == 1 && drbd_state_conn_is_84(&st->s.conn[0]) &&
 	    (env.disk != DRBD_D_INCONSISTENT ||
 	     env.peer[st->s.conn[0].node_id].repl != DRBD_R_ESTABLISHED))
 		return NULL;

@@ -299,6 +299,9 @@ static bool drbd_req_untracked(struct drbd_req *req,
 
 	if ((req->op & REQ_OP_MASK) == REQ_OP_DISCARD)
 		return false;
+	/* The disk was attached since, and its sync source may lack it. */
+	if (io->disk == DRBD_D_UP_TO_DATE && !(req->r.state & local))
+		return true;
 	/* The nodes that have quorum now may lack this write, or undo it. */
 	if (io->suspended && !io->quorate &&
 	    (io->disk != DRBD_D_UP_TO_DATE || drbd_req_peer_acked(req)))

@@ -668,7 +668,7 @@ struct drbd_bm_changed drbd_oos_update_by(struct drbd_device *dev, int writer,
 	/* No bits may be cleared in a slot while it is being sent. */
 	changed = drbd_bm_update(&dev->bm, set, outer, clear & ~dev->bm_sending,
 				 inner);
-	if (writer != DRBD_NO_NODE)
+	if (set && writer != DRBD_NO_NODE)
 		drbd_bm_note_writer(&dev->bm, set, writer);
 	spin_unlock_irqrestore(&dev->bm_lock, flags);
 	drbd_bm_mark_partial(dev, changed.cleared);

@@ -349,6 +349,8 @@ void drbd_bm_apply_handshake(struct drbd_peer_device *pd,
 		drbd_uuid_replace_slot(&dev->uuids, node, todo.slot_uuid,
 				       dev->res->dagtag.now);
 	dev->md_dirty |= r->clear_slot || todo.slot_uuid;
+	if (r->d.rule == DRBD_RULE_JUST_CREATED_SELF)
+		dev->md_dirty |= drbd_uuid_restart_initial_sync(&dev->uuids);
 	spin_unlock_irq(&dev->res->st.lock);
 	drbd_md_sync(dev);
 	drbd_put_ldev(dev);

@@ -291,13 +291,15 @@ bool drbd_generation_lock(struct drbd_device *dev)
 {
 	struct drbd_states *st = &dev->res->st;
 
-	while (!wait_event_interruptible(st->wait, !drbd_uuids_frozen(dev))) {
+	for (;;) {
+		if (wait_event_interruptible(st->wait, !drbd_uuids_frozen(dev)))
+			return false;
 		mutex_lock(&dev->generation);
 		if (!drbd_uuids_frozen(dev))
-			return true;
+			break;
 		mutex_unlock(&dev->generation);
 	}
-	return false;
+	return true;
 }
 
 /* The flags to write now; @all is false if some must wait for the bitmap. */

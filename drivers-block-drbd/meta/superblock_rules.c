@@ -680,8 +680,9 @@ int drbd_md_check_layout(int idx, u64 md_capacity, const struct drbd_sb *sb,
 
 	if (peers < 1 || peers > DRBD_NODES)
 		return md_refuse(info, DRBD_ERR_MD_INVALID,
-				 "bm_max_peers too %s: %u (expected 1 to %u)",
-				 peers < 1 ? "low" : "high", peers, DRBD_NODES);
+				 "bm_max_peers %s: %u (expected 1 to %u)",
+				 peers ? "too high" : "too low", peers,
+				 DRBD_NODES);
 	bad = md_find_bad_field(idx, md_capacity, sb);
 	if (!bad.name)
 		return 0;

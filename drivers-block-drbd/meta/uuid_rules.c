@@ -493,6 +493,25 @@ void drbd_uuid_start_target(struct drbd_uuids *ids,
 }
 
 /*
+ * Another source, which does not know the UUID adopted above, takes over the
+ * initial resync. That UUID may be newer than its data, and must not end up in
+ * the history. Returns false if there is none.
+ */
+bool drbd_uuid_restart_initial_sync(struct drbd_uuids *ids)
+{
+	int n;
+
+	if (drbd_uuid_unset(ids->current_uuid))
+		return false;
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (drbd_uuid_equal(ids->slots[n].uuid, ids->current_uuid))
+			drbd_uuid_set_slot(ids, n, 0, 0);
+	}
+	ids->current_uuid = DRBD_UUID_JUST_CREATED;
+	return true;
+}
+
+/*
  * Create the UUID that an 8.4 sync target has during the resync. Send it with
  * P_SYNC_UUID once it is on stable storage.
  */

@@ -121,6 +121,7 @@ bool drbd_uuid_rotate_by_admin(struct drbd_uuids *ids,
 void drbd_uuid_start_target(struct drbd_uuids *ids,
 			    const struct drbd_uuid_env *env, int source,
 			    u64 dagtag, u64 fresh);
+bool drbd_uuid_restart_initial_sync(struct drbd_uuids *ids);
 u64 drbd_uuid_start_source_84(struct drbd_uuids *ids, int target, u64 dagtag,
 			      u64 fresh);
 void drbd_uuid_got_sync_uuid(struct drbd_uuids *ids,

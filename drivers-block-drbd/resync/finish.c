@@ -956,6 +956,11 @@ static bool drbd_in_sync_credible(struct drbd_peer_device *from,
 
 	switch (drbd_pd_repl(pd)) {
 	case DRBD_R_OFF:
+		/*
+		 * No new UUID stands for our last writes, only these bits. A
+		 * resync from another node could undo them unnoticed.
+		 */
+		return !drbd_req_state(pd->dev)->old.primary_lost_quorum;
 	case DRBD_R_SYNC_SOURCE:
 	case DRBD_R_PAUSED_SYNC_S:
 		return true;

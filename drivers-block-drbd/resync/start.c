@@ -1010,11 +1010,12 @@ int drbd_resync_after_begin(struct drbd_device *dev, s32 after)
 	drbd_resync_order_snapshot(&t);
 	err = drbd_resync_after_check(t.devices, t.nr, dev->minor, after);
 	drbd_resync_order_free(&t);
-	if (!err)
-		return DRBD_NO_ERROR;
-	mutex_unlock(&resync_order_mutex);
-	return err == -ELOOP ? DRBD_ERR_RESYNC_AFTER_CYCLE :
-			       DRBD_ERR_RESYNC_AFTER;
+	if (err) {
+		mutex_unlock(&resync_order_mutex);
+		return err == -ELOOP ? DRBD_ERR_RESYNC_AFTER_CYCLE :
+				       DRBD_ERR_RESYNC_AFTER;
+	}
+	return DRBD_NO_ERROR;
 }
 
 void drbd_resync_after_end(void)

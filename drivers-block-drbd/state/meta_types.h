@@ -136,6 +136,7 @@ struct drbd_exposed_uuid {
 	u64 absent;
 	/* by node id, a predecessor to send in the handshake instead, or 0 */
 	u64 offers[DRBD_NODES];
+	bool had_quorum;	/* at any time since the device was created */
 };
 
 #define DRBD_HISTORY_UUIDS	32

@@ -130,14 +130,18 @@ enum drbd_vote drbd_quorum_vote(const struct drbd_quorum_self *self,
 	if (!quorum_node_votes(node, diskless, intentional))
 		return DRBD_VOTE_NONE;
 	if (node->configured && node->repl > DRBD_R_OFF) {
-		if (node->disk == DRBD_D_DISKLESS)
-			return intentional || diskless ? DRBD_VOTE_DISKLESS :
-							 DRBD_VOTE_PRESENT;
+		if (node->disk == DRBD_D_DISKLESS && intentional)
+			return DRBD_VOTE_DISKLESS;
+		/* It may give its vote to nodes that we cannot reach. */
+		if (node->disk == DRBD_D_DISKLESS && diskless)
+			return DRBD_VOTE_UNKNOWN;
 		return node->disk == DRBD_D_UP_TO_DATE ? DRBD_VOTE_UP_TO_DATE :
 							 DRBD_VOTE_PRESENT;
 	}
 	if (intentional)
 		return DRBD_VOTE_MISSING;
+	if (self->forced_out & drbd_node_mask(node_id))
+		return DRBD_VOTE_OUTDATED;
 	/* A diskless node cannot tell whether it has been resynced since. */
 	if (node->configured && node->disk <= DRBD_D_OUTDATED)
 		return node->doubted || diskless ? DRBD_VOTE_QUORUMLESS :
@@ -155,6 +159,8 @@ void drbd_quorum_count(const struct drbd_quorum_self *self,
 		       struct drbd_quorum_counts *counts)
 {
 	bool diskless = quorum_without_metadata(self);
+	unsigned int unproven = 0;
+	bool absent = false;
 	int i;
 
 	memset(counts, 0, sizeof(*counts));
@@ -169,6 +175,18 @@ void drbd_quorum_count(const struct drbd_quorum_self *self,
 		if (diskless && vote == DRBD_VOTE_UP_TO_DATE &&
 		    nodes[i].quorate)
 			counts->quorate_peers++;
+		if (vote == DRBD_VOTE_PRESENT && nodes[i].unknown_uuid)
+			unproven++;
+		if (vote >= DRBD_VOTE_OUTDATED && vote <= DRBD_VOTE_UNKNOWN)
+			absent = true;
+	}
+	/*
+	 * Such a voter may have formed a quorum with the absent ones, and no
+	 * resync would bring us their writes. It can only preserve quorum.
+	 */
+	if (!self->had_quorum && absent && !self->forced_out) {
+		counts->votes[DRBD_VOTE_PRESENT] -= unproven;
+		counts->votes[DRBD_VOTE_UNKNOWN] += unproven;
 	}
 }
 

@@ -48,6 +48,7 @@ struct drbd_quorum_self {
 	bool had_quorum;		/* enforced quorum before the change */
 	/* mask of nodes which were online at the last cluster-wide change */
 	u64 members;
+	u64 forced_out;			/* see &struct drbd_res_vals */
 };
 
 /* What is known about another node */
@@ -68,6 +69,8 @@ struct drbd_quorum_node {
 	bool outdated; /* metadata: its disk was Outdated when last seen */
 	/* it has our current UUID, and may no longer be Outdated */
 	bool doubted;
+	/* it may have newer data, but one of us has no disk to compare with */
+	bool unknown_uuid;
 };
 
 struct drbd_quorum_counts {

@@ -47,7 +47,7 @@ struct drbd_req;
 /* Two-phase commit state of a resource */
 struct drbd_cluster {
 	struct mutex mutex; /* serializes events and their actions */
-	/* serializes our role changes with a diskless Primary's new UUID */
+	/* serializes our role changes with P_STATE and P_CURRENT_UUID */
 	struct mutex role_mutex;
 	/* the state machine; written under @mutex and the state lock */
 	struct drbd_twopc tp;
@@ -65,6 +65,8 @@ struct drbd_cluster {
 	u64 lost;
 	/* mask of nodes that the last commit reached; under the state lock */
 	u64 reached;
+	/* the last Primaries that a commit has named; under the state lock */
+	u64 last_primaries;
 	/* peers fenced since they were last connected; under the state lock */
 	u64 fenced;
 	struct work_struct work;	/* processes @replies and @lost */

@@ -48,7 +48,8 @@ enum drbd_state_when {
 };
 
 /*
- * State of a resource. drbd_state_changed() ignores @resume_held and @members.
+ * State of a resource. drbd_state_changed() ignores the members from
+ * @resume_held on.
  */
 struct drbd_res_vals {
 	enum drbd_node_role role;
@@ -62,6 +63,8 @@ struct drbd_res_vals {
 	/* keep @susp_nod set until the "primary-resume" two-phase commit */
 	bool resume_held;
 	u64 members;		/* mask of nodes that may be online */
+	/* mask of the nodes absent ever since a promotion forced quorum */
+	u64 forced_out;
 };
 
 /*

@@ -308,8 +308,9 @@ static int tcp_setup_start_attempt(struct drbd_tcp_setup *d)
 	path = &d->next->path;
 
 	sock = drbd_tcp_create_socket(path);
-	if (IS_ERR(sock))
-		return tcp_setup_failed(d, "sock_create_kern", PTR_ERR(sock));
+	err = PTR_ERR_OR_ZERO(sock);
+	if (err)
+		return tcp_setup_failed(d, "sock_create_kern", err);
 	d->attempt = drbd_tcp_sock_alloc(sock);
 	if (!d->attempt) {
 		sock_release(sock);

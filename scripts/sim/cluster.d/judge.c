@@ -516,6 +516,10 @@ void judge_submit(struct io *io)
 	io->start_time = sim_now();
 	io->tenure = io->life->tenure;
 	io->offered = good_disks_of(io->life->node, io->vol);
+	/* With protocol A, it completes even if the connection is dead already. */
+	for_each_id(peer, PROTOCOL == DRBD_PROTOCOL_A ? io->life->node->view.connected : 0)
+		if (replicates_to(io->life->node, io->vol, peer))
+			io->offered |= 1U << peer;
 	io->may_be_stale = may_be_stale(io);
 	say(1, "%s", io_text(io));
 	note_use(io);
@@ -638,9 +642,8 @@ void judge_complete(struct io *io, bool ok, const u8 *data)
 	if (!ok)
 		return;
 	for_each_member(m)
-		if (!io->read_only && m->view.primary && m != io->life->node &&
-		    (m->diskless || m->view.vol[io->vol].disk == DRBD_D_INCONSISTENT) &&
-		    !(m->view.connected & ID(io->life->node)))
+		if (!io->read_only && m->view.primary && m != io->life->node && m->view.vol[io->vol].disk <= DRBD_D_INCONSISTENT &&
+		    !(m->view.connected & ID(io->life->node) && io->life->node->view.connected & ID(m)))
 			m->life->overtaken = true;
 	if (io->kind == IO_READ)
 		return check_read(io, data);

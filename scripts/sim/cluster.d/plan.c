@@ -14,7 +14,7 @@
 	F(discard, 20) F(flush, 50) F(roles, 70) F(auto, 15) F(cut, 45) F(reset, 30) F(stall, 20)	\
 	F(crash, 45) F(blackout, 15) F(admin, 25) F(detach, 15) F(invalidate, 8) F(verify, 10)		\
 	F(pause, 10) F(resize, 8) F(replace, 8) F(ioerror, 15) F(hang, 12) F(nomem, 8) F(reckless, 3)	\
-	F(kill, 10) F(autosb, 8) F(split, 15) F(crawl, 15) F(old, 0) F(v84, 0)
+	F(kill, 10) F(autosb, 8) F(split, 15) F(crawl, 15) F(old, 0) F(v84, 0) F(relay, 0)
 
 #define AS_ENUM(name, chance)	F_##name,
 #define AS_ROW(name, chance)	{ #name, chance },
@@ -25,6 +25,7 @@
 #define step(format, ...)	fprintf(out, format "\n", ##__VA_ARGS__)
 
 enum { FEATURES(AS_ENUM) };
+#define MIXED_FEATURES		F_relay	/* that one replaces the steps of all others */
 static const struct { const char *name; int chance; } feature_table[] = { FEATURES(AS_ROW) };
 
 static struct sim_rng rng;
@@ -230,6 +231,89 @@ static void draw_split(void)
 	}
 }
 
+static int draw_index(u32 among)
+{
+	for (;;) {
+		int i = below(nodes);
+
+		if (among & BIT(i))
+			return i;
+	}
+}
+
+/* @count nodes leave, each in its own way. Returns those that remain. */
+static u32 draw_departures(u32 here, int count)
+{
+	while (count--) {
+		int i = draw_index(here), way = below(6);
+
+		here &= ~BIT(i);
+		if (way < 2)
+			step("%s %d", way ? "crash" : "down", ids[i]);
+		if (way == 2 && i < disks)
+			step("detach %d 0", ids[i]);
+		for_each_id(j, way == 3 ? here : 0)
+			step("disconnect %d %d", ids[i], ids[j]);
+		step("isolate %d", ids[i]);
+		if (below(2))
+			step("boot %d", ids[i]);
+		if (!below(3))
+			draw_io();
+		step("wait %d", one_of(1, 600, 12000, 12000));
+	}
+	return here;
+}
+
+/* What may make a node forget that others were left behind */
+static void draw_mishap(int i)
+{
+	int a = ids[i], kind = below(i < disks ? 8 : 2);
+
+	if (kind == 0)
+		step("down %d\nup %d", a, a);
+	else if (kind <= 2)
+		step("crash %d\nfail %d 0 %d meta\nboot %d", a, a, kind - 1, a);
+	else
+		step("%s %d 0", (const char *[]){ "detach", "detach", "attach", "invalidate", "outdate" }[kind - 3], a);
+	step("wait 100");
+}
+
+/*
+ * Some nodes are left behind, and return after most of the others have gone. Only those in between can keep them from taking
+ * over. Independent faults hardly ever line up like that.
+ */
+static void draw_relay(void)
+{
+	const u32 all = GENMASK(nodes - 1, 0);
+	u32 here = draw_departures(all, max((nodes - 1) / 2, 1));
+
+	for (int rounds = one_of(1, 1, 2, 3); rounds; rounds--) {
+		u32 behind = all & ~here;
+
+		draw_takeover(here & BIT(primary) ? primary : draw_index(here));
+		draw_io();
+		step("wait 1500");
+		if (!below(4))
+			step("secondary %d", ids[primary]);
+		if (hweight32(here) > 1)
+			here = draw_departures(here, 1 + below(hweight32(here) - 1));
+		for_each_id(i, here)
+			for (int mishaps = one_of(0, 1, 1, 2); mishaps; mishaps--)
+				draw_mishap(i);
+		for_each_id(i, behind) {
+			step("boot %d", ids[i]);
+			for_each_id(j, here)
+				step("mend %d %d\nconnect %d %d", ids[i], ids[j], ids[j], ids[i]);
+			here |= BIT(i);
+			step("wait %d", one_of(1, 600, 3500, 3500));
+		}
+	}
+	for (; here; here &= ~BIT(primary))
+		draw_takeover(draw_index(here));
+	draw_io();
+	step("wait 200");
+}
+
 /* A step of @feature, and often what undoes it. Returns false if it has no steps. */
 static bool draw_event(int feature)
 {
@@ -371,7 +455,7 @@ char *plan_draw(u64 seed, const struct plan_limits *limits)
 	out = open_memstream(&text, &size);
 	sim_rng_seed(&rng, seed ^ 0x706c616e);
 	features = limits->with;
-	for (int i = 0; i < ARRAY_SIZE(feature_table); i++) {
+	for (int i = 0; i < MIXED_FEATURES; i++) {
 		int chance = feature_table[i].chance;
 
 		if (below(100) < (limits->only == ~0ULL ? chance : 60))
@@ -381,7 +465,9 @@ char *plan_draw(u64 seed, const struct plan_limits *limits)
 	draw_cluster(limits);
 	primary = below(nodes);
 	step("primary %d", ids[primary]);
-	for (int events = one_of(2, 4, 6, 10, 16) * (limits->hostile ? 4 : 1); events; events--) {
+	if (has(relay))
+		draw_relay();
+	for (int events = has(relay) ? 0 : one_of(2, 4, 6, 10, 16) * (limits->hostile ? 4 : 1); events; events--) {
 		if (limits->hostile)
 			step("hostile %d", one_of(100, 400, 900));
 		if (below(4))
@@ -389,7 +475,7 @@ char *plan_draw(u64 seed, const struct plan_limits *limits)
 		if (below(2))
 			draw_wait();
 		for (int tries = 0, f; tries < 200; tries++) {
-			f = below(ARRAY_SIZE(feature_table));
+			f = below(MIXED_FEATURES);
 			if (features & BIT_ULL(f) && draw_event(f))
 				break;
 		}

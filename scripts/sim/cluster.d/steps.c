@@ -348,6 +348,11 @@ static void do_expect(struct step *s)
 	judge_observe();
 	if (flag(s, "secondary") && s->node->view.primary)
 		why = UNREST("not as expected: still Primary", "n%d", s->node->id);
+	if (flag(s, "primary") && !s->node->view.primary)
+		why = UNREST("not as expected: not Primary", "n%d", s->node->id);
+	for_each_volume(v)
+		if (flag(s, "quorum") && !s->node->view.vol[v].quorum)
+			why = UNREST("not as expected: no quorum", "n%d/%d", s->node->id, v);
 	if (flag(s, "connected") && s->node->view.connected != s->node->peers)
 		why = UNREST("not as expected: not connected", "n%d", s->node->id);
 	if (flag(s, "alone") && s->node->view.connected)
@@ -895,7 +900,7 @@ static const struct verb verbs[] = {
 	  "create, connect, and skip the initial sync, or only begin it; invalidate: as with 8.4", do_start },
 	{ "wait", "#", "ms", do_wait },
 	{ "settle", "", "wait until all is in sync, or nothing happens for 5 s", do_settle },
-	{ "expect", "n# [secondary] [connected] [alone] [idle] [good] [synced] [uptodate] [partial] [marked]",
+	{ "expect", "n# [primary] [quorum] [secondary] [connected] [alone] [idle] [good] [synced] [uptodate] [partial] [marked]",
 	  "fail unless it is so after ms; idle: no request is pending; good: never outdated or resynced; "
 	  "synced: no disk is Inconsistent; uptodate: all are UpToDate; "
 	  "partial: has received less than the size of volume 0; "
