@@ -374,16 +374,19 @@ def test_84_checksum_resync(cluster, kind):
 
 
 @kinds()
-def test_84_thin_resync(cluster, kind):
+@pytest.mark.parametrize("to", [0, 1])
+def test_84_thin_resync(cluster, kind, to):
     """The last discard of a thin resync is acknowledged in thousands of packets, all before the end is reported."""
     lab, pair = mixed_pair(cluster, kind, disk={"rs-discard-granularity": "4096"}, disks=(24 << 20,))
-    # Not the other way: as a target, 8.4 calls inc_unacked() only after it has submitted the discard, and fails an assertion.
-    target, source = lab
+    target, source = lab[to], lab[1 - to]
     source.sh("blkdiscard -f -z -l 23M /dev/vda")
     count = len(resyncs(source))
+    sent = "cat /sys/class/net/*/statistics/tx_bytes"
+    before = sum(map(int, source.sh(sent).split()))
     pair.adm(target, "invalidate")
     pair.identical()
     assert len(resyncs(source)) == count + 1
+    assert sum(map(int, source.sh(sent).split())) - before < 12 << 20, "the zeroes were sent as data"
 
 
 def diverge(lab, pair, first, second, blocks=(8, 8), stays_primary=False):
