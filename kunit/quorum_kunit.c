@@ -255,8 +255,9 @@ static const struct decide_row decide_rows[] = {
 	{ 'X', "U K", MAJ, OFF, 1, 1, 3, 2, 0, 1, 1, 0, '-' },
 	{ 'X', "Uq K", MAJ, OFF, 0, 1, 3, 2, 0, 1, 1, 1, 'N' },
 	{ 'D', "U U K K", MAJ, OFF, 1, 1, 4, 3, 0, 2, 2, 1, '*' },
-	{ 'D', "U Q", MAJ, OFF, 1, 1, 1, 1, 0, 1, 1, 1, '-' },
-	{ 'D', "U O", MAJ, OFF, 1, 1, 1, 1, 0, 1, 1, 1, '-' },
+	{ 'D', "U Q", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 1, '*' },
+	{ 'D', "U O", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 1, '*' },
+	{ 'D', "U O", MAJ, OFF, 0, 0, 2, 2, 0, 1, 1, 0, '-' },
 	/* Both may be UpToDate by now. */
 	{ 'D', "Uq O O", MAJ, OFF, 1, 1, 3, 2, 0, 1, 1, 1, 'N' },
 	{ 'D', "U O O", MAJ, OFF, 1, 1, 3, 2, 0, 1, 1, 0, '-' },

@@ -94,15 +94,16 @@ static void drbd_state_refresh_inputs(struct drbd_states *st)
 	}
 }
 
-static bool drbd_voter_uuid_unknown(const struct drbd_device *dev,
+static bool drbd_voter_uuid_unknown(const struct drbd_peer_device *pd,
 				    const struct drbd_state_dev *sd,
 				    const struct drbd_state_pd *sp)
 {
 	if (sd->new.disk <= DRBD_D_ATTACHING)
-		return !drbd_uuid_equal(sp->current_uuid, sd->exposed_uuid);
+		return !drbd_uuid_equal(sp->current_uuid, sd->exposed_uuid) &&
+		       drbd_peer_has_uuid(&pd->uuids, sd->exposed_uuid);
 	return sp->new.disk <= DRBD_D_NEGOTIATING &&
 	       (!sp->current_uuid ||
-		drbd_uuid_is_behind(&dev->uuids, sp->current_uuid));
+		drbd_uuid_is_behind(&pd->dev->uuids, sp->current_uuid));
 }
 
 static void drbd_state_compute_quorum(struct drbd_states *st, unsigned int d,
@@ -150,7 +151,7 @@ static void drbd_state_compute_quorum(struct drbd_states *st, unsigned int d,
 		node->doubted = pd && !dev->uuids.slots[id].uuid &&
 				dev->doubted & drbd_node_mask(id);
 		node->quorate = pd && pd->quorate;
-		node->unknown_uuid = pd && drbd_voter_uuid_unknown(dev, sd, sp);
+		node->unknown_uuid = pd && drbd_voter_uuid_unknown(pd, sd, sp);
 	}
 	drbd_quorum_count(&self, nodes, &counts);
 	drbd_quorum_decide(&options, &counts, sd->old.quorum, result);

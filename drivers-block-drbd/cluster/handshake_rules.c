@@ -467,9 +467,11 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 	const struct drbd_uuid_slot *own = &c->ids->slots[c->peer];
 	bool split = is_split_brain(r->d.strategy);
 	/* Others may have taken over, so do not spread the generation. */
-	bool fenced = h->role == DRBD_ROLE_SECONDARY &&
-		      c->flags & DRBD_UUID_FLAG_CRASHED_PRIMARY &&
-		      h->disk == DRBD_D_OUTDATED && h->peer_disk >= h->disk;
+	bool crashed = h->role == DRBD_ROLE_SECONDARY &&
+		       c->flags & DRBD_UUID_FLAG_CRASHED_PRIMARY &&
+		       (h->disk == DRBD_D_OUTDATED ? h->peer_disk >= h->disk :
+			h->peer_disk > DRBD_D_OUTDATED && c->connecting &&
+			c->view->flags & DRBD_UUID_FLAG_RECONNECT);
 	/* A disk that is not good does not adopt the UUID of a Primary. */
 	bool used = h->peer_disk > DRBD_D_OUTDATED &&
 		    (h->peer_role == DRBD_ROLE_PRIMARY ||
@@ -493,7 +495,7 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 					   DRBD_UUID_FLAG_SYNC_TARGET) ||
 	    drbd_uuid_equal(c->self, c->view->current_uuid))
 		return;
-	if ((split || (source && (used || fenced))) && !quorate && !own->uuid) {
+	if ((split || (source && (used || crashed))) && !quorate && !own->uuid) {
 		if (!own->confirmed ||
 		    !drbd_peer_has_uuid(c->view, own->confirmed))
 			return;
@@ -1251,7 +1253,9 @@ unsigned int drbd_uuid_received_current(struct drbd_uuids *ids,
 	unsigned int todo = 0;
 
 	*weak |= drbd_node_mask(from);
-	peer->uuids->node_mask = *weak;
+	/* The mask of a Secondary with a disk lists its Primaries instead. */
+	if (peer->role != DRBD_ROLE_SECONDARY || peer->disk < DRBD_D_NEGOTIATING)
+		peer->uuids->node_mask = *weak;
 	peer->uuids->current_uuid = uuid;
 	if (!(ids->slots[from].flags & DRBD_MDF_HAVE_BITMAP))
 		ids->slots[from].flags |= DRBD_MDF_NODE_EXISTS;

@@ -160,7 +160,8 @@ static bool drbd_reconcile_compare_volume(struct drbd_peer_device *pd,
 /*
  * Compute one result for all volumes, as the peer does. If one volume prevents
  * reconciliation, the others are marked to be compared once both of their disks
- * are UpToDate again.
+ * are UpToDate again. Only the node that is ahead does that: all have bits, and
+ * if all claimed newer data, they could resync in a cycle.
  */
 static enum drbd_reconcile_dir
 drbd_reconcile_compare(struct drbd_connection *conn, struct drbd_handshake *h,
@@ -176,8 +177,8 @@ drbd_reconcile_compare(struct drbd_connection *conn, struct drbd_handshake *h,
 		if (!drbd_reconcile_compare_volume(pd, h, &vc[n]))
 			continue;
 		pd->unreconciled =
-			drbd_reconcile_direction(&vc[n], 1, offset) !=
-			DRBD_RECONCILE_NONE;
+			drbd_reconcile_direction(&vc[n], 1, offset) ==
+			DRBD_RECONCILE_SOURCE;
 		if (!n || what != DRBD_RECONCILE_NONE)
 			what = drbd_reconcile_direction(vc, n + 1, offset);
 		n = 1;

@@ -157,17 +157,24 @@ static void drbd_resync_adopt_uuids(struct drbd_peer_device *pd,
 				      drbd_uuid_obsolete(&dev->uuids, &env));
 }
 
+/* May this source have writes that others of its generation lack? */
+static bool drbd_source_has_last_writes(struct drbd_peer_device *pd)
+{
+	return pd->resync.crashed_source ||
+	       (pd->state.role == DRBD_ROLE_PRIMARY && !pd->state.quorum);
+}
+
 /*
  * May a paused source have data that our finished resync did not bring: a later
- * generation, or the last writes of a crashed Primary? All nodes must resync
- * from such a source, unless it is a sync target itself, possibly of this node.
+ * generation, or the last writes of a Primary? All nodes must resync from such
+ * a source, unless it is a sync target itself, possibly of this node.
  */
 static bool drbd_source_has_more(struct drbd_peer_device *pd)
 {
 	u64 own = pd->dev->uuids.current_uuid;
 
 	return drbd_pd_state(pd)->new.disk > DRBD_D_INCONSISTENT &&
-	       (pd->resync.crashed_source ||
+	       (drbd_source_has_last_writes(pd) ||
 		(!drbd_uuid_equal(pd->uuids.current_uuid, own) &&
 		 drbd_peer_has_uuid(&pd->uuids, own)));
 }
@@ -978,7 +985,7 @@ static bool drbd_in_sync_credible(struct drbd_peer_device *from,
 		return drbd_pd_repl(from) == DRBD_R_SYNC_TARGET &&
 		       drbd_uuid_equal(from->uuids.current_uuid,
 				       pd->uuids.current_uuid) &&
-		       !pd->resync.crashed_source &&
+		       !drbd_source_has_last_writes(pd) &&
 		       !(pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY);
 	default:
 		return false;

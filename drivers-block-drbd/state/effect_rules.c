@@ -825,6 +825,19 @@ static bool exposes_newer(const struct after_ctx *at)
 	return false;
 }
 
+/* The UUIDs of a Secondary name its Primaries; is one of those gone? */
+static bool primary_neighbor_gone(const struct drbd_state_vector *s)
+{
+	unsigned int c;
+
+	for (c = 0; c < s->nconn; c++) {
+		if (s->conn[c].old.peer_role == DRBD_ROLE_PRIMARY &&
+		    s->conn[c].new.peer_role != DRBD_ROLE_PRIMARY)
+			return s->new.role == DRBD_ROLE_SECONDARY;
+	}
+	return false;
+}
+
 /* Send UUIDs ahead of the P_STATE that relies on them. */
 static void after_send_uuids(const struct after_ctx *at)
 {
@@ -832,6 +845,8 @@ static void after_send_uuids(const struct after_ctx *at)
 		     drbd_state_device_stable(at->s, at->d, DRBD_NEW);
 	bool stale = at->pd->uuids_stale && at->pd->old.repl == DRBD_R_OFF;
 
+	stale |= at->dev->new.disk >= DRBD_D_INCONSISTENT &&
+		 primary_neighbor_gone(at->s);
 	if (peer_established(at->pd) &&
 	    (any_ends_as_target(at) || stale || flips || exposes_newer(at)))
 		after_add(at, DRBD_DO_SEND_UUIDS);

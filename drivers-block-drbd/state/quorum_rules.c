@@ -184,9 +184,15 @@ void drbd_quorum_count(const struct drbd_quorum_self *self,
 	 * Such a voter may have formed a quorum with the absent ones, and no
 	 * resync would bring us their writes. It can only preserve quorum.
 	 */
-	if (!self->had_quorum && absent && !self->forced_out) {
+	if (!self->had_quorum && (absent || diskless) && !self->forced_out) {
 		counts->votes[DRBD_VOTE_PRESENT] -= unproven;
 		counts->votes[DRBD_VOTE_UNKNOWN] += unproven;
+	}
+	/* Only a disk can tell that the absent ones have not taken over. */
+	if (diskless && !counts->quorate_peers) {
+		counts->votes[DRBD_VOTE_UNKNOWN] +=
+			counts->votes[DRBD_VOTE_QUORUMLESS];
+		counts->votes[DRBD_VOTE_QUORUMLESS] = 0;
 	}
 }
 
