@@ -113,7 +113,8 @@ static void bitmap_bytes_one_slot_test(struct kunit *test)
 
 static void bitmap_obsolete_test(struct kunit *test)
 {
-	struct drbd_bitmap *bm = &new_box(test, 100, 2)->bm;
+	struct box *box = new_box(test, 100, 2);
+	struct drbd_bitmap *bm = &box->bm;
 
 	KUNIT_EXPECT_FALSE(test, drbd_bm_has_writes(bm, 0));
 	KUNIT_EXPECT_FALSE(test, drbd_bm_has_writes(bm, -1));
@@ -129,6 +130,15 @@ static void bitmap_obsolete_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_bm_has_writes(bm, 0));
 	KUNIT_EXPECT_FALSE(test, drbd_bm_has_writes(bm, 1));
 	drbd_bm_set(bm, 1, range_of(15, 16));
+	KUNIT_EXPECT_TRUE(test, drbd_bm_has_writes(bm, 1));
+	/* Growing counts too, if it marks the new blocks out of sync. */
+	bm->obsolete = BIT(0);
+	bm->verified = BIT(1);
+	KUNIT_ASSERT_EQ(test, resize(box, 200, false), 0);
+	KUNIT_EXPECT_FALSE(test, drbd_bm_has_writes(bm, 0));
+	KUNIT_EXPECT_FALSE(test, drbd_bm_has_writes(bm, 1));
+	KUNIT_ASSERT_EQ(test, resize(box, 300, true), 0);
+	KUNIT_EXPECT_TRUE(test, drbd_bm_has_writes(bm, 0));
 	KUNIT_EXPECT_TRUE(test, drbd_bm_has_writes(bm, 1));
 }
 

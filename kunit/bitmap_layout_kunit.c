@@ -196,6 +196,36 @@ static void extent_two_pages_test(struct kunit *test)
 	}
 }
 
+/* Exactly those slots are reported whose word is on another page. */
+static void split_slots_test(struct kunit *test)
+{
+	unsigned int slots, page, slot, other;
+	struct drbd_bm_layout layout;
+	struct drbd_bm_range bits;
+	u32 got, want;
+
+	for (slots = 1; slots <= 32; slots++) {
+		KUNIT_ASSERT_EQ(test, drbd_bm_layout_init(&layout, ONE_TIB, slots, 12), 0);
+		for (page = 1; page <= slots; page++) {
+			for (slot = 0; slot < slots; slot++) {
+				got = drbd_bm_split_slots(&layout, page, BIT(slot), &bits);
+				want = 0;
+				for (other = 0; other < slots; other++) {
+					if (drbd_bm_page(&layout, other, bits.start) !=
+					    drbd_bm_page(&layout, slot, bits.start))
+						want |= BIT(other);
+				}
+				KUNIT_ASSERT_EQ(test, got, want);
+			}
+		}
+	}
+	KUNIT_ASSERT_EQ(test, drbd_bm_layout_init(&layout, ONE_TIB, 3, 12), 0);
+	KUNIT_EXPECT_EQ(test, drbd_bm_split_slots(&layout, 1, 0x1, &bits), 0x6);
+	KUNIT_EXPECT_EQ(test, bits.start, 10912);
+	KUNIT_EXPECT_EQ(test, bits.end, 10944);
+	KUNIT_EXPECT_EQ(test, drbd_bm_split_slots(&layout, 1, 0x3, &bits), 0x7);
+}
+
 #define NONE -1
 
 struct round_row {
@@ -374,6 +404,7 @@ static struct kunit_case bitmap_layout_cases[] = {
 	KUNIT_CASE(extent_test),
 	KUNIT_CASE(extent_device_end_test),
 	KUNIT_CASE(extent_two_pages_test),
+	KUNIT_CASE(split_slots_test),
 	KUNIT_CASE_PARAM(round_test, round_gen_params),
 	KUNIT_CASE(round_blocks_test),
 	KUNIT_CASE(rescale_test),

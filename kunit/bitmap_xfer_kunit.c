@@ -185,6 +185,18 @@ static void xfer_race_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_bm_weight(&wire->to.bm, 0), 104);
 }
 
+/* A transfer keeps its size if the device shrinks. The rest is clear. */
+static void xfer_shrink_test(struct kunit *test)
+{
+	struct wire *wire = new_wire(test, 8000, 12, 12);
+
+	start(wire, H100, DRBD_BM_PLAIN);
+	node_init(test, &wire->from, 800, 1, 12);
+	drbd_bm_set(&wire->from.bm, 0, range_of(10, 13));
+	run(test, wire);
+	KUNIT_EXPECT_EQ(test, drbd_bm_weight(&wire->to.bm, 0), 3);
+}
+
 /* 1 GiB, all set */
 static void xfer_all_set_test(struct kunit *test)
 {
@@ -660,6 +672,7 @@ static void xfer_noise_test(struct kunit *test)
 static struct kunit_case bitmap_xfer_cases[] = {
 	KUNIT_CASE(xfer_three_runs_test),
 	KUNIT_CASE(xfer_race_test),
+	KUNIT_CASE(xfer_shrink_test),
 	KUNIT_CASE(xfer_all_set_test),
 	KUNIT_CASE_PARAM(xfer_plain_test, plain_gen_params),
 	KUNIT_CASE(xfer_fallback_test),

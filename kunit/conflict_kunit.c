@@ -118,6 +118,20 @@ static void conflict_row_test(struct kunit *test)
 			row->result);
 }
 
+/* Two writes of one peer wait for a third request. */
+static void conflict_peer_writes_test(struct kunit *test)
+{
+	struct drbd_interval_state first = { .kind = DRBD_INTERVAL_PEER_WRITE, .node = 1 };
+	struct drbd_interval_state second = first;
+
+	first.serial = 5;
+	second.serial = 6;
+	KUNIT_EXPECT_EQ(test, drbd_interval_conflict(&second, &first, false), DRBD_CONFLICT_WAIT);
+	KUNIT_EXPECT_EQ(test, drbd_interval_conflict(&first, &second, false), DRBD_CONFLICT_NONE);
+	second.node = 2;
+	KUNIT_EXPECT_EQ(test, drbd_interval_conflict(&second, &first, false), DRBD_CONFLICT_NONE);
+}
+
 /* A peer write waits while a target that already has it requests a read. */
 static void conflict_order_test(struct kunit *test)
 {
@@ -213,6 +227,7 @@ static void conflict_reserved_verify_test(struct kunit *test)
 static struct kunit_case conflict_cases[] = {
 	KUNIT_CASE_PARAM(conflict_row_test, conflict_gen_params),
 	KUNIT_CASE_PARAM(conflict_row_test, exclusion_gen_params),
+	KUNIT_CASE(conflict_peer_writes_test),
 	KUNIT_CASE(conflict_order_test),
 	KUNIT_CASE(conflict_unblock_test),
 	KUNIT_CASE(conflict_two_primaries_test),

@@ -263,14 +263,21 @@ static const struct decide_row decide_rows[] = {
 	{ 'D', "U O O", MAJ, OFF, 1, 1, 3, 2, 0, 1, 1, 0, '-' },
 	{ 'D', "F U", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 1, '*' },
 	{ 'D', "F U U K", MAJ, OFF, 0, 0, 4, 3, 0, 2, 2, 0, '-' },
-	/* Suffixes: "?" has an unknown UUID, "!" was outdated by force. */
+	/* Suffixes: "?" may be newer, "!" was outdated by force. "+" forces this change. */
 	{ 'U', "F K", MAJ, OFF, 0, 0, 3, 2, 0, 2, 1, 1, '-' },
 	{ 'U', "F? K", MAJ, OFF, 0, 0, 3, 2, 0, 1, 1, 0, '-' },
 	{ 'U', "F? O", MAJ, OFF, 0, 0, 3, 2, 0, 1, 1, 0, '-' },
 	{ 'U', "F? K", MAJ, OFF, 1, 1, 3, 2, 0, 2, 1, 1, '-' },
 	{ 'U', "F? F?", MAJ, OFF, 0, 0, 3, 2, 0, 3, 1, 1, '-' },
-	{ 'U', "F? O!", MAJ, OFF, 0, 0, 2, 2, 0, 2, 1, 1, '-' },
+	{ 'U', "F? O! +", MAJ, OFF, 0, 0, 2, 2, 0, 2, 1, 1, '-' },
+	{ 'U', "F? O!", MAJ, OFF, 0, 0, 3, 2, 0, 1, 1, 0, '-' },
+	{ 'U', "K! K!", MAJ, OFF, 1, 1, 3, 2, 0, 1, 1, 0, '-' },
 	{ 'D', "U O! O!", MAJ, OFF, 0, 0, 1, 1, 0, 1, 1, 1, '-' },
+	{ 'D', "U P K", MAJ, OFF, 0, 0, 3, 2, 0, 1, 1, 0, '-' },
+	{ 'D', "U P K", MAJ, OFF, 1, 1, 3, 2, 0, 2, 1, 1, '-' },
+	{ 'D', "Uq P K", MAJ, OFF, 0, 0, 3, 2, 0, 1, 1, 1, 'N' },
+	{ 'D', "U P P", MAJ, OFF, 0, 0, 3, 2, 0, 3, 1, 1, '-' },
+	{ 'U', "P K", MAJ, OFF, 0, 0, 3, 2, 0, 2, 1, 1, '-' },
 	{ 'D', "Pq K", MAJ, OFF, 0, 1, 2, 2, 0, 1, 0, 0, '-' },
 	{ 'D', "U K M M", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 0, '-' },
 	/* A quorate peer only counts on a diskless node. */
@@ -370,10 +377,12 @@ static void quorum_decide_test(struct kunit *test)
 		if (*p == 'q')
 			nodes[id - 1].quorate = true;
 		if (*p == '?')
-			nodes[id - 1].unknown_uuid = true;
+			nodes[id - 1].maybe_newer = true;
 		if (*p == '!')
-			self.forced_out |= drbd_node_mask(id - 1);
-		if (strchr("q?! ", *p))
+			nodes[id - 1].forced_out = true;
+		if (*p == '+')
+			self.forced = true;
+		if (strchr("q?!+ ", *p))
 			continue;
 		if (id == 3)
 			id = DRBD_NODES - 5;

@@ -150,7 +150,7 @@ struct read_row {
 };
 
 #define UP(r, p, d) .connected = true, .repl = DRBD_R_##r, .protocol = p, .dagtags = d, \
-	.peer_disk = DRBD_D_INCONSISTENT
+	.peer_disk = DRBD_D_INCONSISTENT, .disk = DRBD_D_OUTDATED
 #define NORMAL UP(SYNC_SOURCE, 122, true)
 
 static const struct read_row reads[] = {
@@ -168,6 +168,9 @@ static const struct read_row reads[] = {
 	  A(SEND_CANCEL) | A(RELEASE) },
 	{ "peer's disk is gone, old peer", { .connected = true, .peer_disk = DRBD_D_FAILED },
 	  true, A(RELEASE) },
+	{ "has become a target",
+	  { .connected = true, .disk = DRBD_D_INCONSISTENT, .peer_disk = DRBD_D_INCONSISTENT,
+	    .digest_equal = true }, true, A(SEND_CANCEL) | A(RELEASE) },
 	{ "hot extents", { NORMAL, .al_active = true }, true, A(SEND) },
 	{ "hot extents, old peer of version 9",
 	  { UP(SYNC_SOURCE, 118, false), .al_active = true }, true,

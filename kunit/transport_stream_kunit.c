@@ -265,6 +265,21 @@ static void stream_timeout_test(struct kunit *test)
 	test_wait(b, READ_ONCE(b->control_got) == 16);
 }
 
+/* Nothing may follow a failed send, even if there is space again. */
+static void stream_truncated_test(struct kunit *test)
+{
+	struct test_node *a = drbd_pair_node(test, 0), *b = drbd_pair_node(test, 1);
+	struct drbd_transport_conf conf = a->t->conf;
+
+	small_buffers(a);
+	small_buffers(b);
+	a->bytes = SZ_64M;
+	KUNIT_ASSERT_EQ(test, flood_fn(a), -EAGAIN);
+	conf.sndbuf_size = SZ_16M;
+	KUNIT_ASSERT_EQ(test, drbd_transport_set_conf(a->t, &conf), 0);
+	KUNIT_EXPECT_EQ(test, drbd_pair_send(a, DRBD_DATA_STREAM, 0, 16), -EAGAIN);
+}
+
 /* The peer reads again; nothing is lost, even with signals. */
 static int signalled_fn(struct test_node *node)
 {
@@ -394,6 +409,18 @@ static void stream_options_test(struct kunit *test)
 	}
 }
 
+/* Without SOCK_MEMALLOC, a late packet from the reserves would be a BUG(). */
+static void stream_memalloc_close_test(struct kunit *test)
+{
+	struct test_node *a = drbd_pair_node(test, 0);
+	struct sock *sk = drbd_tcp(a->t)->stream[DRBD_DATA_STREAM]->sock->sk;
+
+	sock_hold(sk);
+	drbd_pair_close(a);
+	KUNIT_EXPECT_TRUE(test, sock_flag(sk, SOCK_MEMALLOC));
+	sock_put(sk);
+}
+
 /* Data that the peer has not accepted is dropped on close. */
 static void stream_drop_test(struct kunit *test)
 {
@@ -441,12 +468,14 @@ static struct kunit_case stream_cases[] = {
 	KUNIT_CASE(stream_short_test),
 	KUNIT_CASE(stream_reset_test),
 	KUNIT_CASE_SLOW(stream_timeout_test),
+	KUNIT_CASE_SLOW(stream_truncated_test),
 	KUNIT_CASE_SLOW(stream_patience_test),
 	KUNIT_CASE(stream_abort_test),
 	KUNIT_CASE_SLOW(stream_drop_test),
 	KUNIT_CASE(stream_start_test),
 	KUNIT_CASE(stream_timer_test),
 	KUNIT_CASE(stream_options_test),
+	KUNIT_CASE(stream_memalloc_close_test),
 	{}
 };
 

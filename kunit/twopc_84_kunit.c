@@ -3,20 +3,9 @@
  * KUnit tests for state change requests to an 8.4 peer
  */
 
-#include <kunit/test.h>
-
-#include "../cluster/twopc_rules.h"
-
-#define NOV	DRBD_NO_VOLUME
-#define NONE	DRBD_NO_NODE
+#include "twopc_bench.h"
 
 /* Node 0, connected to the 8.4 node 1 */
-struct bench {
-	struct drbd_twopc tp;
-	struct drbd_twopc_env env;
-	struct drbd_twopc_actions acts;
-};
-
 static int twopc_84_init(struct kunit *test)
 {
 	struct bench *b = kunit_kzalloc(test, sizeof(*b), GFP_KERNEL);
@@ -24,7 +13,8 @@ static int twopc_84_init(struct kunit *test)
 	if (!b)
 		return -ENOMEM;
 	b->env = (struct drbd_twopc_env) {
-		.connected = 2, .configured = 2, .peers_84 = 2, .members = 3, .quorate = true,
+		.connected = BIT(1), .configured = BIT(1), .peers_84 = BIT(1),
+		.members = BIT(0) | BIT(1), .quorate = true,
 		.twopc_timeout = 300, .retry_timeout = 1, .ping_timeout = 5,
 	};
 	test->priv = b;
@@ -42,16 +32,17 @@ static void twopc_84_agreed_test(struct kunit *test)
 {
 	struct bench *b = test->priv;
 
-	start(b, 0x3, 0x1);
+	start(b, DRBD_STATE_ROLE, DRBD_ROLE_PRIMARY);
 	KUNIT_ASSERT_EQ(test, b->acts.n, 1);
 	KUNIT_EXPECT_EQ(test, b->acts.action[0].act, DRBD_TWOPC_SEND_84);
 	KUNIT_EXPECT_EQ(test, b->acts.action[0].node, 1);
-	KUNIT_EXPECT_EQ(test, b->acts.action[0].msg.mask, 0x3);
-	KUNIT_EXPECT_EQ(test, b->acts.action[0].msg.value, 0x1);
+	KUNIT_EXPECT_EQ(test, b->acts.action[0].msg.mask, DRBD_STATE_ROLE);
+	KUNIT_EXPECT_EQ(test, b->acts.action[0].msg.value, DRBD_ROLE_PRIMARY);
 	KUNIT_EXPECT_EQ(test, b->acts.action[0].msg.volume, NOV);
-	/* the peer may have applied it already */
+	/* a signal does not end the wait: the peer may have applied the change */
 	drbd_twopc_interrupt(&b->tp, &b->env, &b->acts);
 	KUNIT_EXPECT_EQ(test, b->acts.n, 0);
+	/* node 2 was not asked */
 	drbd_twopc_84_replied(&b->tp, &b->env, 2, DRBD_SS_SUCCESS, &b->acts);
 	KUNIT_EXPECT_EQ(test, b->acts.n, 0);
 	drbd_twopc_84_replied(&b->tp, &b->env, 1, DRBD_SS_CW_NO_NEED, &b->acts);
@@ -68,18 +59,19 @@ static void twopc_84_agreed_test(struct kunit *test)
 
 static void twopc_84_refused_test(struct kunit *test)
 {
+	/* any negative code is a refusal, whether this driver knows it or not */
 	static const int rvs[] = { DRBD_SS_TWO_PRIMARIES, DRBD_SS_UNKNOWN_ERROR, -21, -1000 };
 	struct bench *b = test->priv;
 	int i;
 
 	for (i = 0; i < ARRAY_SIZE(rvs); i++) {
-		start(b, 0x3, 0x1);
+		start(b, DRBD_STATE_ROLE, DRBD_ROLE_PRIMARY);
 		drbd_twopc_84_replied(&b->tp, &b->env, 1, rvs[i], &b->acts);
 		KUNIT_EXPECT_EQ(test, b->acts.action[0].act, DRBD_TWOPC_DONE);
 		KUNIT_EXPECT_EQ(test, (int)b->acts.action[0].rv, DRBD_SS_CW_FAILED_BY_PEER);
 		KUNIT_EXPECT_EQ(test, b->acts.action[0].node, 1);
 	}
-	start(b, 0x3, 0x1);
+	start(b, DRBD_STATE_ROLE, DRBD_ROLE_PRIMARY);
 	drbd_twopc_84_replied(&b->tp, &b->env, 1, DRBD_SS_CONCURRENT_ST_CHG, &b->acts);
 	KUNIT_EXPECT_EQ(test, b->acts.action[0].act, DRBD_TWOPC_BACK_OFF);
 	KUNIT_EXPECT_EQ(test, b->acts.action[0].ms, 200);
@@ -88,7 +80,9 @@ static void twopc_84_refused_test(struct kunit *test)
 
 static void twopc_84_lost_test(struct kunit *test)
 {
-	struct drbd_twopc_request disconnect = { NOV, 1, 0x1f0, 0x10 };
+	struct drbd_twopc_request disconnect = {
+		NOV, 1, DRBD_STATE_CONN, FIELD_PREP(DRBD_STATE_CONN, DRBD_C_DISCONNECTING),
+	};
 	struct bench *b = test->priv;
 
 	drbd_twopc_start(&b->tp, &b->env, &disconnect, DRBD_SS_SUCCESS, 7, &b->acts);

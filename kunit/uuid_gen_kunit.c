@@ -281,7 +281,35 @@ static void uuid_start_target_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->ids.slots[9].uuid, B);
 }
 
-static void uuid_84_test(struct kunit *test)
+static void uuid_restart_initial_sync_test(struct kunit *test)
+{
+	struct fixture *f = setup(test, 0, DRBD_UUID_JUST_CREATED);
+	int n;
+
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_restart_initial_sync(&f->ids));
+	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_SYNC_TARGET);
+	f->view[1].current_uuid = A;
+	f->view[1].bitmap[0] = P(B);
+	drbd_uuid_start_target(&f->ids, &f->env, 1, 3, FRESH);
+	KUNIT_EXPECT_EQ(test, f->ids.slots[DRBD_NODES - 1].uuid, B);
+
+	/* No trace of the adopted UUID is left. */
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_restart_initial_sync(&f->ids));
+	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, DRBD_UUID_JUST_CREATED);
+	KUNIT_EXPECT_EQ(test, f->ids.history[0], 0);
+	for (n = 0; n < DRBD_NODES; n++)
+		KUNIT_EXPECT_EQ(test, f->ids.slots[n].uuid, 0);
+
+	/* The first resync has finished after all. */
+	drbd_uuid_set_current(&f->ids, A, DRBD_ROLE_SECONDARY);
+	drbd_uuid_push_history(&f->ids, B);
+	drbd_uuid_set_slot(&f->ids, 2, A, 3);
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_restart_initial_sync(&f->ids));
+	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, A);
+	KUNIT_EXPECT_EQ(test, f->ids.slots[2].uuid, A);
+}
+
+static void uuid_sync_uuid_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, C);
 
@@ -431,7 +459,8 @@ static struct kunit_case uuid_gen_cases[] = {
 	KUNIT_CASE(uuid_forced_test),
 	KUNIT_CASE(uuid_admin_test),
 	KUNIT_CASE(uuid_start_target_test),
-	KUNIT_CASE(uuid_84_test),
+	KUNIT_CASE(uuid_restart_initial_sync_test),
+	KUNIT_CASE(uuid_sync_uuid_test),
 	KUNIT_CASE(uuid_rotate_after_sync_uuid_test),
 	KUNIT_CASE(uuid_rotate_keeps_ancestor_test),
 	KUNIT_CASE(uuid_forget_test),

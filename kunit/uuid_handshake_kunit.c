@@ -449,11 +449,21 @@ static void handshake_bitmap_test(struct kunit *test)
 	late.from_uuid += 0x100;
 	drbd_bitmap_op_recheck(&late, &p->ids[0], 0);
 	KUNIT_EXPECT_EQ(test, late.op, DRBD_BITMAP_SET);
+	/* After forget-peer, it may have the same UUID from a vacant slot. */
+	late = todo;
+	p->ids[0].slots[4].flags &= ~DRBD_MDF_HAVE_BITMAP;
+	drbd_bitmap_op_recheck(&late, &p->ids[0], 0);
+	KUNIT_EXPECT_EQ(test, late.op, DRBD_BITMAP_SET);
+	p->ids[0].slots[4].flags |= DRBD_MDF_HAVE_BITMAP;
 	/* The peer lacks what that node has received since. */
 	h.partial = BIT_ULL(4);
 	drbd_strategy_bitmap(&h, &d, &todo);
 	KUNIT_EXPECT_EQ(test, todo.op, DRBD_BITMAP_SET);
-	h.partial = ~BIT_ULL(4);
+	/* A vacant slot with the same bitmap UUID is still complete. */
+	p->ids[0].slots[9].uuid = p->ids[0].slots[4].uuid;
+	drbd_strategy_bitmap(&h, &d, &todo);
+	KUNIT_EXPECT_EQ(test, todo.op, DRBD_BITMAP_COPY_FREE);
+	p->ids[0].slots[9].uuid = 0;
 	/* If that node has no bitmap, the first vacant slot is used. */
 	p->ids[0].slots[4].flags = DRBD_MDF_NODE_EXISTS;
 	p->ids[0].slots[4].bitmap_index = -1;
@@ -562,6 +572,7 @@ static const struct now_row nows[] = {
 		.role = { SEC, PRI } },
 	{ "Primary as source", "C=a B=b", "C=b", { UTD, UTD }, "SB", WFS, "SB", WFS,
 		.role = { PRI, SEC } },
+	{ "Outdated, peer UpToDate", "C=a", "C=a", { OUT, UTD }, "NS", OFF, "NS", OFF, true, true },
 	{ "Outdated, peer as well", "C=a", "C=a", { OUT, OUT }, "NS", OFF, "NS", OFF },
 };
 

@@ -119,6 +119,49 @@ static void recv_keep_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->view[1].current_uuid, T);
 }
 
+/* A diskless Primary has gone from T through B and C to U. */
+static void recv_keep_several_test(struct kunit *test)
+{
+	struct fixture *f = setup(test, 0, 0);
+	struct drbd_peer_uuids *view = &f->view[1], *got = packet(f, T, 3);
+	const u64 ancestors[] = { C, B, T, A, 0 };
+	int n;
+
+	f->env.role = DRBD_ROLE_PRIMARY;
+	f->env.disk = DRBD_D_DISKLESS;
+	f->ids.exposed = P(U);
+	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
+	got->history[0] = A;
+	*view = *got;
+	drbd_peer_uuids_advance(view, P(B));
+	drbd_peer_uuids_advance(view, P(C));
+	drbd_peer_uuids_advance(view, P(U));
+
+	/* The report has crossed all three. */
+	drbd_uuid_store(&f->ids, &f->env, 1, got, P(U), false);
+	KUNIT_EXPECT_EQ(test, view->current_uuid, P(U));
+	KUNIT_EXPECT_MEMEQ(test, view->history, ancestors, sizeof(ancestors));
+
+	/* The next one has crossed two, and nothing is entered twice. */
+	drbd_peer_uuids_advance(got, B);
+	drbd_uuid_store(&f->ids, &f->env, 1, got, P(U), false);
+	KUNIT_EXPECT_EQ(test, view->current_uuid, P(U));
+	KUNIT_EXPECT_MEMEQ(test, view->history, ancestors, sizeof(ancestors));
+
+	/* In a full history, they displace the oldest entries. */
+	for (n = 2; n < DRBD_HISTORY_UUIDS; n++)
+		got->history[n] = 0x1000 + 2 * n;
+	drbd_uuid_store(&f->ids, &f->env, 1, got, P(U), false);
+	KUNIT_EXPECT_MEMEQ(test, view->history, ancestors, 4 * sizeof(u64));
+	KUNIT_EXPECT_EQ(test, view->history[DRBD_HISTORY_UUIDS - 1],
+			got->history[DRBD_HISTORY_UUIDS - 3]);
+
+	/* Once the peer has U, its report is taken as it is. */
+	got->current_uuid = U;
+	drbd_uuid_store(&f->ids, &f->env, 1, got, P(U), false);
+	KUNIT_EXPECT_MEMEQ(test, view, got, sizeof(*got));
+}
+
 /* Primary 1 has lost Primary 2, whose generation A this node follows. */
 static void recv_fork_test(struct kunit *test)
 {
@@ -375,6 +418,22 @@ static void recv_strong_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->ids.history[0], T);
 	KUNIT_EXPECT_EQ(test, f->ids.history[1], 0);
 	KUNIT_EXPECT_EQ(test, result.tell, BIT_ULL(1) | BIT_ULL(4) | BIT_ULL(6));
+}
+
+/* Below a diskless Primary, a node that is behind may be a sync target. */
+static void recv_strong_diskless_test(struct kunit *test)
+{
+	struct fixture *f = setup(test, 0, U);
+	struct drbd_new_current_result result;
+
+	add_peer(f, 1, DRBD_D_DISKLESS, DRBD_R_ESTABLISHED);
+	add_peer(f, 2, DRBD_D_UNKNOWN, DRBD_R_OFF);
+	add_peer(f, 3, DRBD_D_UNKNOWN, DRBD_R_OFF);
+	f->env.peer[1].role = DRBD_ROLE_PRIMARY;
+	f->ids.slots[3].uuid = T;
+	drbd_uuid_received_new_current(&f->ids, &f->env, A, ~0xdULL, 9, FRESH, &result);
+	KUNIT_EXPECT_EQ(test, f->ids.slots[2].uuid, A);
+	KUNIT_EXPECT_EQ(test, f->ids.slots[3].uuid, T);
 }
 
 /* A sync target keeps its old UUID if the resync ends early. */
@@ -747,12 +806,14 @@ static void uuid_outdated_at_connect_test(struct kunit *test)
 static struct kunit_case recv_cases[] = {
 	KUNIT_CASE(recv_store_test),
 	KUNIT_CASE_PARAM(recv_keep_test, keep_gen_params),
+	KUNIT_CASE(recv_keep_several_test),
 	KUNIT_CASE(recv_fork_test),
 	KUNIT_CASE_PARAM(recv_received_test, received_gen_params),
 	KUNIT_CASE(recv_unstable_answer_test),
 	KUNIT_CASE(recv_new_current_test),
 	KUNIT_CASE(recv_recorded_test),
 	KUNIT_CASE(recv_strong_test),
+	KUNIT_CASE(recv_strong_diskless_test),
 	KUNIT_CASE(recv_strong_source_test),
 	KUNIT_CASE(recv_reported_weak_test),
 	KUNIT_CASE(recv_unreached_test),

@@ -185,6 +185,17 @@ def early_vote():
     peer.dropped()
 
 
+def early_ping():
+    """A ping that overtakes the features is answered with the header of the agreed version."""
+    data, control = until(lambda: stream(0xfff2), "does not listen"), stream(0xfff1)
+    assert receive(data)[0] == FEATURES
+    control.sendall(h100(PING))
+    time.sleep(2)
+    data.sendall(h80(FEATURES, struct.pack(">IIIII52x", 118, 0x3ff, 124, 1, 0)))
+    reply = control.recv(16)
+    assert reply == h100(PING_ACK), reply.hex()
+
+
 def no_resync():
     """Requests that belong to nothing are declined, and the connection stays."""
     peer = Peer()

@@ -56,6 +56,22 @@ def test_84_other_namespace(cluster):
     with_both(lab, scenario)
 
 
+def test_84_open_minor_stays(cluster):
+    """A Primary that works with the disk of its peer cannot be deleted under its user."""
+    lab, resource = pair(cluster, OLD, running=2, disk=FAST)
+
+    def scenario():
+        connected(lab, resource)
+        resource.primary(lab[0])
+        lab[0].sh("drbdsetup detach 0")
+        done = lab[0].run("drbdsetup del-minor 0 9</dev/drbd0")
+        assert done.rc and "(160)" in done.err, done.err
+        write(lab[0], [1])
+        resource.secondary(lab[0])
+        return done.rc
+    with_both(lab, scenario)
+
+
 @pytest.mark.long
 def test_84_module(cluster):
     """Version, parameters and aliases; the lines of devices without a peer; what udev gets to see."""

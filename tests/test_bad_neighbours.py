@@ -20,6 +20,7 @@ FAILSLAB = "/sys/kernel/debug/failslab"
 CASES = {
     "stranger": SECRET,
     "early_vote": SECRET,
+    "early_ping": "",
     "no_resync": "--verify-alg=sha1",
     "unread_resync_replies": "--max-buffers=256",
     "unread_read_replies": "--max-buffers=256",

@@ -276,7 +276,7 @@ drbdsetup new-resource r 0 --auto-promote=no; drbdsetup new-resource s 1 --auto-
 drbdsetup new-peer r 1 --_name=s --ping-timeout=100; drbdsetup new-peer s 0 --_name=r --ping-timeout=100
 join() { $1 drbdsetup new-path r 1 127.0.0.1:7100 127.0.0.2:7100 && $1 drbdsetup connect r 1 &&
          $1 drbdsetup new-path s 0 127.0.0.2:7100 127.0.0.1:7100 && $1 drbdsetup connect s 0 &&
-         drbdsetup wait-connect-resource --wfc-timeout=300 r; }
+         timeout 300 sh -c 'until drbdsetup events2 --now r | grep -q connection:Connected; do sleep 0.1; done'; }
 unshare --net sleep 1000 & sleeper=$!
 until [ "$(readlink /proc/$sleeper/ns/net)" != "$(readlink /proc/self/ns/net)" ]; do sleep 0.1; done
 there="nsenter --net=/proc/$sleeper/ns/net"
@@ -299,6 +299,51 @@ def test_namespace_goes(cluster):
     done = cluster(1, engine="9", disks=SHARED_DISKS, capture=False)[0].run(NAMESPACE, timeout=900)
     assert not done.rc and not done.out.strip(), done.out + done.err
     assert "assigned to a different network namespace" in done.err, done.err
+
+
+HELD_HELPER = r"""
+printf '#!/bin/sh\n[ $1 != disconnected ] || while [ -e /tmp/hold ]; do : >/tmp/held; sleep 0.1; done\n' >/tmp/helper
+chmod +x /tmp/helper
+modprobe drbd usermode_helper=/tmp/helper
+"""
+# The name of a worker has "+netns" in it while it cleans up namespaces.
+MEANWHILE = r"""
+until [ -e /tmp/held ]; do sleep 0.1; done
+timeout 60 sh -c 'while grep -qs +netns /proc/[0-9]*/comm; do sleep 0.1; done' || echo "cleanup waits for the helper"
+rm /tmp/hold
+"""
+
+
+def test_namespace_does_not_wait_for_helper(cluster):
+    """The cleanup of namespaces goes on while the helper for a connection of a deleted one runs."""
+    script = HELD_HELPER + NAMESPACE.replace("kill $sleeper\n", ": >/tmp/hold; kill $sleeper" + MEANWHILE)
+    done = cluster(1, engine="9", disks=SHARED_DISKS, capture=False)[0].run(script, timeout=900)
+    assert not done.rc and not done.out.strip(), done.out + done.err
+
+
+REUSED_MINOR = r"""
+set -e
+printf '#!/bin/sh\n: >/tmp/held; while [ -e /tmp/hold ]; do sleep 0.1; done\n' >/tmp/helper
+chmod +x /tmp/helper; : >/tmp/hold
+modprobe drbd usermode_helper=/tmp/helper
+drbdmeta --force 0 v09 /dev/vda internal create-md 1
+drbdsetup new-resource r 0 --auto-promote=no; drbdsetup new-minor r 0 0
+drbdsetup attach 0 /dev/vda /dev/vda internal --on-io-error=call-local-io-error
+drbdsetup primary r --force
+(cd /sys/module/drbd/parameters; echo 16 >enable_faults; echo 100 >fault_rate)
+dd if=/dev/zero of=/dev/drbd0 bs=4k count=1 oflag=direct || true
+until [ -e /tmp/held ] && drbdsetup dstate 0 | grep -q Diskless; do sleep 0.1; done
+drbdsetup secondary r; drbdsetup del-minor 0
+drbdsetup new-minor r 0 0 || echo "the minor is still in use"
+rm /tmp/hold
+drbdsetup down r; modprobe -r drbd
+"""
+
+
+def test_minor_is_free_at_once(cluster):
+    """A helper that still runs for a deleted device does not keep its minor in use."""
+    done = cluster(1, engine="9", disks=SHARED_DISKS, capture=False)[0].run(REUSED_MINOR, timeout=900)
+    assert not done.rc and "still in use" not in done.out, done.out + done.err
 
 
 def test_strict_names_switched_on(cluster):

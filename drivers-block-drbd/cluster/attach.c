@@ -211,7 +211,7 @@ static void drbd_attach_init_md_check(struct drbd_attach_ctx *a)
 }
 
 /* Derive the flags that a v08 superblock implies, or has no room for. */
-static void drbd_complete_v08(struct drbd_resource *res, struct drbd_sb *sb)
+static void drbd_derive_v08_flags(struct drbd_resource *res, struct drbd_sb *sb)
 {
 	struct drbd_sb_peer *peer = &sb->peers[!res->node_id];
 	struct drbd_connection *conn;
@@ -255,7 +255,7 @@ static int drbd_attach_read_md(struct drbd_attach_ctx *a, struct drbd_sb *sb)
 	if (err || drbd_md_check_attach(sb, &a->md, &a->why))
 		return drbd_attach_refuse(a);
 	if (sb->v08)
-		drbd_complete_v08(a->dev->res, sb);
+		drbd_derive_v08_flags(a->dev->res, sb);
 	drbd_md_calc_area(a->md.idx, a->md.md_capacity, &sb->layout,
 			  &backing->area);
 	return DRBD_NO_ERROR;
@@ -373,8 +373,8 @@ static void drbd_attach_install_backing(struct drbd_attach_ctx *a)
 	dev->md_dirty = true;
 	drbd_attach_load_uuids(dev);
 	drbd_attach_advance_dagtag(dev);
+	drbd_bm_mark_partial_nodes(dev, ~0ULL);
 	for (i = 0; i < DRBD_NODES; i++) {
-		dev->partial[i] = dev->uuids.slots[i].uuid;
 		/* A disk without data has nothing that peers could lack. */
 		if (!drbd_uuid_unset(dev->uuids.current_uuid) &&
 		    dev->sb.flags & DRBD_MDF_CONSISTENT &&
@@ -464,20 +464,29 @@ static int drbd_attach_calc_size(struct drbd_attach_ctx *a, u64 *size)
 
 /*
  * We crashed as resync target, so other peers may lack any block that we were
- * to receive.
+ * to receive. Our bit for the source tells which, unless it is on another page
+ * than the bit for that peer: its page may be the only one that was written.
  */
 static void drbd_attach_merge_resync_bits(struct drbd_device *dev)
 {
 	u64 peers = drbd_md_resync_peers(&dev->sb);
-	unsigned int slot;
+	struct drbd_bm_range bits;
+	unsigned int slot, page;
+	u32 split, sources = 0;
 	int i;
 
 	for (i = 0; i < DRBD_NODES; i++) {
 		if (!(peers & drbd_node_mask(i)))
 			continue;
+		sources |= BIT(dev->sb.peers[i].bitmap_index);
 		for (slot = 0; slot < dev->bm.layout.slots; slot++)
 			drbd_bm_slot_merge(dev, dev->sb.peers[i].bitmap_index,
 					   slot);
+	}
+	for (page = 1; sources && page < dev->bm.layout.pages; page++) {
+		split = drbd_bm_split_slots(&dev->bm.layout, page, sources,
+					    &bits);
+		drbd_bm_slots_set(dev, split, bits);
 	}
 }
 
@@ -533,6 +542,12 @@ static int drbd_attach_setup_disk(struct drbd_attach_ctx *a)
 	u64 size;
 	int err;
 
+	lockdep_assert_held(&dev->resizing);
+
+	/* The peers may have resized the device since the first check. */
+	a->md.virtual_size = get_capacity(dev->disk);
+	if (drbd_md_check_attach(&dev->sb, &a->md, &a->why))
+		return drbd_attach_refuse(a);
 	if (drbd_attach_calc_size(a, &size))
 		return DRBD_ERR_NOMEM;
 	if (drbd_md_check_shrink(&dev->sb, size, a->conf.disk_size, &a->why))

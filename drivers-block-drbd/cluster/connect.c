@@ -115,8 +115,8 @@ static int drbd_receive_one_packet(struct drbd_connection *conn)
 	drbd_cluster_wait_connected(conn);
 	changes = READ_ONCE(conn->res->st.changes);
 	/*
-	 * An 8.4 peer that lacks some of our volumes has now sent all its
-	 * initial packets.
+	 * P_STATE is the last initial packet of a volume. If an 8.4 peer sends
+	 * more for that volume, it has reported all the volumes that it has.
 	 */
 	if (drbd_conn_is_84(conn) && pd && pd->hs_state &&
 	    drbd_conn_cstate(conn) == DRBD_C_CONNECTING)
@@ -168,12 +168,18 @@ static void drbd_receive_loop(struct drbd_connection *conn)
 	blk_finish_plug(&plug);
 	if (rv == -EPIPE || rv == -ECONNRESET)
 		drbd_wait_graceful_disconnect(conn);
+	/* The peer needs our side of the handshake to refuse it as well. */
+	if ((rv == -ECONNREFUSED || rv == -EPROTO) &&
+	    drbd_conn_cstate(conn) == DRBD_C_CONNECTING)
+		drbd_backlog_wait(conn);
 	drbd_conn_lost(conn, drbd_errno_to_cstate(rv));
 }
 
 /* Release everything tied to the connection, which is below Connected. */
 static void drbd_conn_cleanup(struct drbd_connection *conn)
 {
+	u32 tenths = READ_ONCE(conn->conf.ping_timeo);
+	enum drbd_cstate cstate = drbd_conn_cstate(conn);
 	struct drbd_resource *res = conn->res;
 	struct drbd_peer_device *pd;
 	long linger = 0;
@@ -181,19 +187,19 @@ static void drbd_conn_cleanup(struct drbd_connection *conn)
 
 	/* On a graceful disconnect, let the data sent so far drain. */
 	if (test_bit(DRBD_CONN_PEER_LEAVING, &conn->flags))
-		linger = msecs_to_jiffies(100 * READ_ONCE(conn->conf.timeout));
-	else if (drbd_conn_cstate(conn) == DRBD_C_DISCONNECTING ||
-		 drbd_conn_cstate(conn) == DRBD_C_TEAR_DOWN)
-		linger = msecs_to_jiffies(100 *
-					  READ_ONCE(conn->conf.ping_timeo));
+		tenths = READ_ONCE(conn->conf.timeout);
+	if (cstate == DRBD_C_DISCONNECTING || cstate == DRBD_C_TEAR_DOWN)
+		linger = msecs_to_jiffies(100 * tenths);
 	/* A forced disconnect must be quick: writes stall until it ends. */
 	if (test_bit(DRBD_CONN_FORCED, &conn->flags))
 		linger = min(linger, HZ / 4);
 	drbd_transport_close(conn->transport, linger);
-	/* Release two-phase commits that wait for this peer. */
 	spin_lock_irq(&res->st.lock);
+	clear_bit(DRBD_CONN_TRANSPORT_OPEN, &conn->flags);
+	/* Release two-phase commits that wait for this peer. */
 	drbd_cluster_conn_lost(res, conn->node_id);
 	spin_unlock_irq(&res->st.lock);
+	wake_up_all(&conn->wait);
 	flush_work(&res->cluster.work);
 	cancel_delayed_work_sync(&conn->connect_work);
 	cancel_delayed_work_sync(&conn->probe_work);
@@ -321,8 +327,12 @@ static int drbd_receiver_thread(void *arg)
 	       DRBD_SS_SUCCESS) {
 		spin_lock_irq(&conn->res->st.lock);
 		drbd_transport_clear_abort(conn->transport);
+		set_bit(DRBD_CONN_TRANSPORT_OPEN, &conn->flags);
 		connects = conn->connects;
 		spin_unlock_irq(&conn->res->st.lock);
+		/* Either we see the namespace exit, or it waits for the bit. */
+		if (IS_ERR(READ_ONCE(conn->net)))
+			drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
 		if (drbd_conn_cstate(conn) != DRBD_C_CONNECTING)
 			drbd_transport_abort(conn->transport);
 		was_up = drbd_conn_connect_transport(conn);

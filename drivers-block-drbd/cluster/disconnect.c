@@ -9,6 +9,7 @@
 #include <linux/delay.h>
 #include <linux/sched/signal.h>
 
+#include "../net/net.h"
 #include "cluster.h"
 
 /*
@@ -27,10 +28,11 @@ static void drbd_disconnect_modify(struct drbd_resource *res,
 	if (c < 0)
 		return;
 	sc = &s->conn[c];
-	if (!(own->flags & DRBD_CHG_HARD) &&
-	    sc->old.cstate == DRBD_C_CONNECTED &&
-	    sc->old.peer_role != s->old.role &&
-	    (sc->fencing != DRBD_FENCING_DONT_CARE || s->quorum_on)) {
+	if (own->flags & DRBD_CHG_HARD) {
+		drbd_outdate_on_leave(conn, c);
+	} else if (sc->old.cstate == DRBD_C_CONNECTED &&
+		   sc->old.peer_role != s->old.role &&
+		   (sc->fencing != DRBD_FENCING_DONT_CARE || s->quorum_on)) {
 		for (d = 0; d < s->ndev; d++) {
 			struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
 

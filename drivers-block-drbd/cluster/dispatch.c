@@ -377,7 +377,7 @@ static const struct drbd_data_handler data_handlers[DRBD_NR_HANDLERS] = {
 	[DRBD_P_OV_REPLY] = { drbd_ov_got_digest, DRBD_RX_IO },
 	[DRBD_P_OV_DAGTAG_REPLY] = { drbd_ov_got_digest, DRBD_RX_IO },
 	[DRBD_P_ENABLE_REPLICATION] = { drbd_got_enable_replication,
-					DRBD_RX_IO },
+					DRBD_RX_VOLUME | DRBD_RX_IO },
 	[DRBD_P_ENABLE_REPLICATION_NEXT] = { drbd_got_enable_replication,
 					     DRBD_RX_VOLUME | DRBD_RX_IO },
 	[DRBD_P_FLUSH_REQUESTS] = { drbd_got_flush_packet, DRBD_RX_IO },

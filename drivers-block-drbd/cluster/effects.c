@@ -94,7 +94,7 @@ static void drbd_state_refresh_inputs(struct drbd_states *st)
 	}
 }
 
-static bool drbd_voter_uuid_unknown(const struct drbd_peer_device *pd,
+static bool drbd_voter_may_be_newer(const struct drbd_peer_device *pd,
 				    const struct drbd_state_dev *sd,
 				    const struct drbd_state_pd *sp)
 {
@@ -107,6 +107,7 @@ static bool drbd_voter_uuid_unknown(const struct drbd_peer_device *pd,
 }
 
 static void drbd_state_compute_quorum(struct drbd_states *st, unsigned int d,
+				      unsigned int flags,
 				      struct drbd_quorum_result *result)
 {
 	struct drbd_resource *res = drbd_states_resource(st);
@@ -124,8 +125,8 @@ static void drbd_state_compute_quorum(struct drbd_states *st, unsigned int d,
 		.old_disk = sd->old.disk,
 		.intentional_diskless = dev && dev->conf.intentional_diskless,
 		.had_quorum = sd->old.have_quorum,
+		.forced = flags & DRBD_CHG_FORCE_QUORUM,
 		.members = st->s.new.members,
-		.forced_out = st->s.new.forced_out,
 	};
 	unsigned int c, i;
 
@@ -151,7 +152,8 @@ static void drbd_state_compute_quorum(struct drbd_states *st, unsigned int d,
 		node->doubted = pd && !dev->uuids.slots[id].uuid &&
 				dev->doubted & drbd_node_mask(id);
 		node->quorate = pd && pd->quorate;
-		node->unknown_uuid = pd && drbd_voter_uuid_unknown(pd, sd, sp);
+		node->forced_out = sp->new.forced_out;
+		node->maybe_newer = pd && drbd_voter_may_be_newer(pd, sd, sp);
 	}
 	drbd_quorum_count(&self, nodes, &counts);
 	drbd_quorum_decide(&options, &counts, sd->old.quorum, result);
@@ -529,6 +531,7 @@ static void drbd_device_effect(struct drbd_device *dev,
 {
 	switch (e->kind) {
 	case DRBD_DO_MD_SYNC:
+		/* In 8.4 mode, the two nodes have the ids 0 and 1. */
 		if (drbd_resource_is_84(dev->res))
 			drbd_84_rotate_uuid(dev, !dev->res->node_id);
 		drbd_md_sync(dev);

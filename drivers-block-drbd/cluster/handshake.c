@@ -238,7 +238,8 @@ static void drbd_doubt_absent_nodes(struct drbd_peer_device *pd)
 {
 	const struct drbd_state_pd *sp = drbd_pd_state(pd);
 
-	if (!sp || !sp->bitmap || sp->old.disk != DRBD_D_UNKNOWN)
+	if (!sp || !sp->bitmap ||
+	    (sp->old.disk != DRBD_D_UNKNOWN && !sp->old.forced_out))
 		return;
 	/* They may have this generation, so a write must start a new one. */
 	pd->dev->uuids.attached = pd->dev->uuids.current_uuid;
@@ -257,7 +258,6 @@ void drbd_connect_commit(struct drbd_connection *conn)
 	lockdep_assert_held(&conn->res->st.lock);
 
 	drbd_connect_propose(conn, true);
-	st->s.new.forced_out &= ~drbd_node_mask(conn->node_id);
 	conn->connects++;
 	WRITE_ONCE(conn->handshakes, 0);
 	/* If the connection has failed meanwhile, the next one needs it. */
@@ -370,6 +370,7 @@ void drbd_handshake_abort(struct drbd_connection *conn)
 	if (!drbd_conn_is_84(conn))
 		drbd_send_packet(conn, DRBD_P_DISCONNECT, DRBD_NO_VOLUME, NULL,
 				 NULL, 0);
+	drbd_backlog_wait(conn);
 	drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
 }
 
@@ -1352,7 +1353,7 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 {
 	struct drbd_device *dev = pd->dev;
 	struct drbd_states *st = &dev->res->st;
-	struct drbd_handshake_result todo = {};
+	struct drbd_handshake_result todo;
 	struct drbd_compare_now r = {};
 	struct drbd_state_pd *sp;
 	struct drbd_handshake *h __free(kfree) =
@@ -1420,7 +1421,7 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 	if (!r.take_disk && r.repl == DRBD_R_OFF)
 		return;
 	drbd_log_uuid_decision(pd, h, &r.d);
-	todo.bitmap = r.bitmap;
+	todo = (struct drbd_handshake_result) { .d = r.d, .bitmap = r.bitmap };
 	if (!r.take_disk)
 		drbd_bm_apply_handshake(pd, &todo);
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
@@ -1439,10 +1440,7 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 	}
 }
 
-/*
- * Our disk differs from the data that a diskless Primary exposes: find a peer
- * to resync from. Runs in the state worker.
- */
+/* In the state worker: find a source for what a diskless Primary exposes. */
 void drbd_find_sync_source(struct drbd_device *dev)
 {
 	struct drbd_handshake *h __free(kfree) =
@@ -1469,7 +1467,9 @@ void drbd_find_sync_source(struct drbd_device *dev)
 		drbd_uuid_disk_override(&h->c, env.disk, DRBD_D_UP_TO_DATE,
 					&with);
 		if (drbd_strategy_preference(with.strategy) >
-		    drbd_strategy_preference(best)) {
+		    drbd_strategy_preference(best) ||
+		    (from && with.strategy == best &&
+		     pd->uuids.dirty_bits < from->uuids.dirty_bits)) {
 			best = with.strategy;
 			from = pd;
 		}

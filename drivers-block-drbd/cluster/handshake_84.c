@@ -148,7 +148,10 @@ static struct drbd_84_states drbd_84_read_states(struct drbd_peer_device *pd)
 	return now;
 }
 
-/* Holds back new writes until the result is known, and replies to the peer. */
+/*
+ * Make the peer's disk Negotiating. That state holds back new writes until the
+ * UUIDs are compared, and entering it sends the reply to the peer.
+ */
 static void drbd_84_peer_attaches(struct drbd_peer_device *pd)
 {
 	struct drbd_state_pd *sp;
@@ -178,6 +181,11 @@ static int drbd_84_compare(struct drbd_peer_device *pd, bool send_uuids)
 	return r.repl;
 }
 
+/*
+ * Does the peer's @state call for a UUID comparison? It does if either node
+ * attaches, if the peer has decided on a resync, or if the peer's disk was
+ * forced UpToDate. @reported_before is the disk state in its previous P_STATE.
+ */
 static bool drbd_84_must_compare(const struct drbd_84_states *now,
 				 const struct drbd_wire_state *state,
 				 enum drbd_disk reported_before)
@@ -292,9 +300,9 @@ int drbd_84_got_state(struct drbd_peer_device *pd,
 {
 	struct drbd_84_states now = drbd_84_read_states(pd);
 	enum drbd_disk reported_before = pd->state.disk;
-	int err = 0;
 	int result = DRBD_NEG_PENDING;
 	u8 last_conn = pd->last_conn;
+	int err = 0;
 
 	scoped_guard(spinlock_irq, &pd->dev->res->st.lock) {
 		pd->state = *state;
@@ -324,7 +332,7 @@ int drbd_84_got_state(struct drbd_peer_device *pd,
 	}
 	if (err)
 		return err;
-	/* 8.4 ends a resync as UpToDate even if it is Behind by then. */
+	/* 8.4 leaves Behind when it ends a resync; repeat that we are Ahead. */
 	if (now.repl == DRBD_R_AHEAD && state->conn == DRBD_R_ESTABLISHED)
 		drbd_send_current_state(pd);
 	/* The peer answers with its size if ours differs. */

@@ -23,13 +23,13 @@
 static void plan_copy_bitmap(const struct drbd_uuids *ids, int node,
 			     bool partial, struct drbd_bitmap_todo *todo)
 {
-	int index = drbd_uuid_free_index(ids);
+	int index = drbd_uuid_vacant_index(ids, ids->slots[node].uuid);
 
 	if (!partial && ids->slots[node].flags & DRBD_MDF_HAVE_BITMAP) {
 		todo->op = DRBD_BITMAP_COPY;
 		todo->from = node;
 		todo->from_uuid = ids->slots[node].uuid;
-	} else if (!partial && index >= 0) {
+	} else if (index >= 0) {
 		todo->op = DRBD_BITMAP_COPY_FREE;
 		todo->from = index;
 	} else {
@@ -78,9 +78,9 @@ static bool disk_matches_generation(const struct drbd_handshake *h)
  * this peer, it additionally lacks what the other source has not delivered yet,
  * as that resync may be paused and then cancelled.
  *
- * Another node's bitmap is only usable if it is complete, which it is not after
- * a partial resync to that node. Likewise, the local bitmap must not be cleared
- * if the disk may differ from others of its generation.
+ * Another node's bitmap is incomplete after a partial resync to that node; a
+ * vacant slot never is. The local bitmap must not be cleared if the disk may
+ * differ from others of its generation.
  */
 void drbd_strategy_bitmap(const struct drbd_handshake *h,
 			  const struct drbd_uuid_decision *d,
@@ -734,7 +734,7 @@ void drbd_uuid_compare_now(const struct drbd_handshake *h,
 	if (r->repl == DRBD_R_ESTABLISHED) {
 		r->repl = DRBD_R_OFF;
 		r->discharge = h->peer_disk == DRBD_D_UP_TO_DATE &&
-			       h->disk == DRBD_D_CONSISTENT;
+			       disk >= DRBD_D_OUTDATED && disk < h->peer_disk;
 		/* With bits set it may differ, and will ask for a resync. */
 		r->take_disk =
 			h->disk == DRBD_D_OUTDATED &&
@@ -863,12 +863,12 @@ bool drbd_uuid_store(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 	struct drbd_uuid_slot *slot = &ids->slots[from];
 	bool confirms = !slot->uuid && slot->confirmed &&
 			drbd_peer_has_uuid(got, ids->current_uuid);
-	u64 keep = 0;
+	u64 keep = 0, history[DRBD_HISTORY_UUIDS];
 	int n;
 
 	/*
-	 * If this packet crossed our new UUID on the wire, keep that in the
-	 * view, unless the peer has moved past it with another Primary.
+	 * If this packet crossed our new UUIDs on the wire, keep those in the
+	 * view, unless the peer has moved past them with another Primary.
 	 */
 	if (!unconfirmed && rotates_without_disk(ids, env) &&
 	    drbd_uuid_equal(view->current_uuid, ids->exposed) &&
@@ -888,7 +888,12 @@ bool drbd_uuid_store(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 		    !drbd_peer_is_past(other, got->current_uuid))
 			other->uuids->bitmap[from] = 0;
 	}
+	memcpy(history, view->history, sizeof(history));
 	*view = *got;
+	for (n = DRBD_HISTORY_UUIDS - 1; keep && n >= 0; n--) {
+		if (history[n] && !drbd_peer_has_uuid(got, history[n]))
+			drbd_peer_uuids_advance(view, history[n]);
+	}
 	if (keep)
 		drbd_peer_uuids_advance(view, keep);
 	if (env->peer[from].proto < 110)
@@ -1133,14 +1138,15 @@ static bool peer_wants_uuids(const struct drbd_uuid_peer *peer, bool got_slot)
 }
 
 /*
- * Nodes that get the Primary's writes have the same data at this moment, unless
- * they are still Inconsistent. Advance the bitmap UUIDs kept for them.
+ * Advance the bitmap UUIDs of the nodes that get the Primary's writes, unless
+ * they may be Inconsistent. A diskless Primary sends no bitmap UUIDs to tell.
  */
 static void follow_strong_nodes(struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, u64 uuid,
 				u64 weak, u64 dagtag)
 {
 	u64 primaries = drbd_uuid_authoritative(env);
+	bool diskless = primaries && !drbd_uuid_good_primaries(env);
 	const struct drbd_peer_uuids *view =
 		primaries ? env->peer[__ffs64(primaries)].uuids : NULL;
 	int n;
@@ -1149,6 +1155,8 @@ static void follow_strong_nodes(struct drbd_uuids *ids,
 		if (n == ids->self || (weak & drbd_node_mask(n)) ||
 		    !ids->slots[n].uuid ||
 		    (view && drbd_uuid_is_valid(view->bitmap[n])) ||
+		    (diskless &&
+		     !drbd_uuid_equal(ids->slots[n].uuid, ids->current_uuid)) ||
 		    (drbd_uuid_connected(&env->peer[n]) &&
 		     env->peer[n].disk == DRBD_D_INCONSISTENT))
 			continue;
@@ -1167,16 +1175,14 @@ static void follow_strong_nodes(struct drbd_uuids *ids,
  * A weak node can be UpToDate if it attached and compared with peers that did
  * not know this generation either. It is outdated, or it would adopt the next.
  *
- * The old UUID always goes to the history: a node outside @weak that has not
- * been told yet must still find it.
+ * The old UUID always goes to the history, for nodes that are not told yet.
  */
 void drbd_uuid_received_new_current(struct drbd_uuids *ids,
 				    const struct drbd_uuid_env *env, u64 uuid,
 				    u64 weak, u64 dagtag, u64 fresh,
 				    struct drbd_new_current_result *result)
 {
-	u64 old = ids->current_uuid;
-	u64 got = 0;
+	u64 old = ids->current_uuid, got = 0;
 	int n;
 
 	memset(result, 0, sizeof(*result));
@@ -1208,17 +1214,6 @@ void drbd_uuid_received_new_current(struct drbd_uuids *ids,
 	}
 }
 
-static bool uuid_is_ancestor(const struct drbd_uuids *ids, u64 uuid)
-{
-	int n;
-
-	for (n = 0; n < DRBD_NODES; n++) {
-		if (n != ids->self && drbd_uuid_equal(ids->slots[n].uuid, uuid))
-			return true;
-	}
-	return drbd_uuid_in_history(ids->history, uuid);
-}
-
 /*
  * Has a diskless node exposed newer data (@seen) than this disk has?
  *
@@ -1228,9 +1223,7 @@ static bool uuid_is_ancestor(const struct drbd_uuids *ids, u64 uuid)
  */
 bool drbd_uuid_is_behind(const struct drbd_uuids *ids, u64 seen)
 {
-	return !drbd_uuid_unset(seen) &&
-	       !drbd_uuid_equal(seen, ids->current_uuid) &&
-	       !uuid_is_ancestor(ids, seen);
+	return !drbd_uuid_unset(seen) && !drbd_uuid_known(ids, seen);
 }
 
 /*

@@ -9,6 +9,7 @@
 
 #include <net/net_namespace.h>
 
+#include "../net/net.h"
 #include "../transport/path.h"
 #include "cluster.h"
 
@@ -140,32 +141,62 @@ static void drbd_netns_disconnect(struct drbd_connection *conn)
 	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
 	chg.cause = "netns-exit";
 	c = drbd_states_conn(st, conn->node_id);
-	if (c >= 0 && st->s.conn[c].old.cstate > DRBD_C_DISCONNECTING)
+	if (c >= 0 && st->s.conn[c].old.cstate > DRBD_C_DISCONNECTING) {
+		drbd_outdate_on_leave(conn, c);
 		drbd_state_set_cstate(&st->s, c, DRBD_C_DISCONNECTING);
+	}
 	drbd_change_end(&chg);
 }
 
-/* Disconnect all connections in @net; return a reference to one, or NULL. */
-static struct drbd_connection *drbd_netns_disconnect_all(struct net *net)
+/* Disconnect all connections in @net for good. Returns false if it has none. */
+static bool drbd_netns_disconnect_all(struct net *net)
 {
-	struct drbd_connection *found = NULL;
 	struct drbd_connection *conn;
 	struct drbd_resource *res;
+	bool any = false;
 
-	mutex_lock(&drbd_resources_mutex);
+	guard(mutex)(&drbd_resources_mutex);
 	list_for_each_entry(res, &drbd_resources, link) {
 		drbd_for_each_connection(res, conn) {
 			if (READ_ONCE(conn->net) != net)
 				continue;
+			/* No command can change it, as none comes from @net. */
+			WRITE_ONCE(conn->net, ERR_PTR(-ENXIO));
 			drbd_netns_disconnect(conn);
-			if (found)
-				continue;
-			kref_get(&conn->refs);
-			found = conn;
+			any = true;
 		}
 	}
-	mutex_unlock(&drbd_resources_mutex);
-	return found;
+	return any;
+}
+
+static bool drbd_netns_gone(struct drbd_connection *conn)
+{
+	return IS_ERR(READ_ONCE(conn->net));
+}
+
+/* May @conn still have sockets in a namespace that is exiting? */
+static bool drbd_netns_busy(struct drbd_connection *conn)
+{
+	guard(spinlock_irq)(&conn->res->st.lock);
+	return drbd_netns_gone(conn) &&
+	       test_bit(DRBD_CONN_TRANSPORT_OPEN, &conn->flags);
+}
+
+/* Returns a reference to the first connection that matches, or NULL. */
+static struct drbd_connection *
+drbd_netns_find(bool (*match)(struct drbd_connection *conn))
+{
+	struct drbd_connection *conn;
+	struct drbd_resource *res;
+
+	guard(mutex)(&drbd_resources_mutex);
+	list_for_each_entry(res, &drbd_resources, link) {
+		drbd_for_each_connection(res, conn) {
+			if (match(conn))
+				return conn;
+		}
+	}
+	return NULL;
 }
 
 static void drbd_netns_remove_paths(struct drbd_connection *conn)
@@ -188,10 +219,10 @@ static void drbd_netns_release_connection(struct drbd_connection *conn)
 	struct drbd_resource *res = conn->res;
 
 	/* Wait without res->admin, which a usermode helper may need. */
-	wait_event(res->st.wait,
-		   drbd_conn_cstate(conn) != DRBD_C_DISCONNECTING);
+	wait_event(res->st.wait, READ_ONCE(conn->unregistered) ||
+		   drbd_conn_cstate(conn) == DRBD_C_STANDALONE);
 	mutex_lock(&res->admin);
-	/* A failed "down" may have reconnected it; the caller then retries. */
+	/* A failed "down" may have restarted it; the caller then retries. */
 	if (!conn->unregistered &&
 	    drbd_conn_cstate(conn) == DRBD_C_STANDALONE) {
 		drbd_states_flush(&res->st);
@@ -201,12 +232,32 @@ static void drbd_netns_release_connection(struct drbd_connection *conn)
 	mutex_unlock(&res->admin);
 }
 
+static void drbd_netns_release_work(struct work_struct *work)
+{
+	struct drbd_connection *conn;
+
+	while ((conn = drbd_netns_find(drbd_netns_gone))) {
+		drbd_netns_release_connection(conn);
+		drbd_connection_put(conn);
+	}
+}
+
+static struct work_struct drbd_netns_work;
+
+/*
+ * This holds pernet_ops_rwsem and delays the cleanup of all namespaces, so it
+ * only waits until the receivers have closed their sockets. The rest of a
+ * disconnect writes metadata and runs a helper, which may load a module.
+ */
 static void __net_exit drbd_netns_pernet_exit(struct net *net)
 {
 	struct drbd_connection *conn;
 
-	while ((conn = drbd_netns_disconnect_all(net))) {
-		drbd_netns_release_connection(conn);
+	if (!drbd_netns_disconnect_all(net))
+		return;
+	queue_work(system_dfl_long_wq, &drbd_netns_work);
+	while ((conn = drbd_netns_find(drbd_netns_busy))) {
+		wait_event(conn->wait, !drbd_netns_busy(conn));
 		drbd_connection_put(conn);
 	}
 }
@@ -217,6 +268,7 @@ static struct pernet_operations drbd_pernet_ops = {
 
 int drbd_netns_init(void)
 {
+	INIT_WORK(&drbd_netns_work, drbd_netns_release_work);
 	/* Device operations exit before the subsystems that we use. */
 	return register_pernet_device(&drbd_pernet_ops);
 }
@@ -224,4 +276,5 @@ int drbd_netns_init(void)
 void drbd_netns_exit(void)
 {
 	unregister_pernet_device(&drbd_pernet_ops);
+	flush_work(&drbd_netns_work);
 }

@@ -491,5 +491,8 @@ void drbd_device_unregister(struct drbd_device *dev)
 	spin_unlock_irq(&res->st.lock);
 	flush_delayed_work(&dev->in_sync_work);
 	drbd_states_del_dev(&res->st, dev->volume);
+	/* Only openers keep the minor in use, not a helper or /proc/drbd. */
+	if (!READ_ONCE(dev->openers))
+		drbd_minor_remove(dev);
 	drbd_device_put(dev);
 }

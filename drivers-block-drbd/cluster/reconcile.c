@@ -393,6 +393,28 @@ void drbd_reconcile_peer_deleted(struct drbd_connection *lost)
 }
 
 /*
+ * We are still connected to the Primary that the peer has lost, so we send no
+ * P_PEER_DAGTAG. The peer stops waiting for it when we become stable after the
+ * demotion. If that has happened already, it came too early: repeat it.
+ */
+static void drbd_reconcile_decline(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+
+	scoped_guard(spinlock_irq, &st->lock) {
+		int d = drbd_states_dev(st, pd->dev->volume);
+
+		if (d < 0 || st->s.old.role == DRBD_ROLE_PRIMARY ||
+		    st->s.dev[d].old.disk != DRBD_D_UP_TO_DATE ||
+		    drbd_pd_repl(pd) != DRBD_R_ESTABLISHED ||
+		    !drbd_state_device_stable(&st->s, d, DRBD_OLD))
+			return;
+	}
+	drbd_prepare_got_stable(pd);
+	drbd_send_uuids(pd, DRBD_UUID_FLAG_GOT_STABLE);
+}
+
+/*
  * Handle P_PEER_DAGTAG: the peer has lost the Primary @lost, and has its writes
  * up to @dagtag.
  */
@@ -420,8 +442,10 @@ int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag)
 			drbd_reconcile_check_done(conn->res);
 	} else {
 		conn->reconcile.gaps |= drbd_node_mask(lost);
-		drbd_for_each_peer_device(conn, pd)
+		drbd_for_each_peer_device(conn, pd) {
 			drbd_flush_source_lost_primary(pd, lost);
+			drbd_reconcile_decline(pd);
+		}
 	}
 out:
 	if (from)

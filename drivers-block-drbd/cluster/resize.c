@@ -1055,7 +1055,11 @@ static int drbd_resize_twopc(struct drbd_cmd *cmd,
 	return r->err;
 }
 
-/* The peer knows both disks once it has our P_SIZES, so it resizes first. */
+/*
+ * Send P_SIZES with a c_size of 0, and wait for the reply. The peer knows both
+ * disks then, so it resizes first. If that fails its disk, it only reports the
+ * new disk state.
+ */
 static int drbd_resize_ask_84(struct drbd_peer_device *pd, u64 user_size,
 			      unsigned int flags)
 {
@@ -1068,10 +1072,14 @@ static int drbd_resize_ask_84(struct drbd_peer_device *pd, u64 user_size,
 		return DRBD_SS_NEED_CONNECTION;
 	if (wait_event_interruptible(st->wait,
 				     READ_ONCE(pd->sizes_count) != count ||
-				     drbd_peer_repl(pd) == DRBD_R_OFF))
+				     drbd_peer_repl(pd) == DRBD_R_OFF ||
+				     !disk_is_attached(pd->state.disk)))
 		return DRBD_ERR_INTR;
-	return drbd_peer_repl(pd) == DRBD_R_OFF ? DRBD_SS_NEED_CONNECTION :
-					   DRBD_SS_SUCCESS;
+	if (drbd_peer_repl(pd) == DRBD_R_OFF)
+		return DRBD_SS_NEED_CONNECTION;
+	if (READ_ONCE(pd->sizes_count) == count)
+		return DRBD_SS_CW_FAILED_BY_PEER;
+	return DRBD_SS_SUCCESS;
 }
 
 static int drbd_resize_with_84(struct drbd_cmd *cmd,

@@ -32,11 +32,6 @@ static void drbd_role_modify(struct drbd_resource *res,
 
 	role->raised = false;
 	s->new.role = role->primary ? DRBD_ROLE_PRIMARY : DRBD_ROLE_SECONDARY;
-	for (c = 0; c < s->nconn; c++) {
-		if (role->flags & DRBD_ROLE_OUTDATE_PEERS &&
-		    s->conn[c].new.cstate != DRBD_C_CONNECTED)
-			s->new.forced_out |= drbd_node_mask(s->conn[c].node_id);
-	}
 	for (d = 0; role->primary && d < s->ndev; d++) {
 		bool good = false;
 		enum drbd_disk disk;
@@ -47,6 +42,8 @@ static void drbd_role_modify(struct drbd_resource *res,
 			good |= pd->new.disk == DRBD_D_UP_TO_DATE;
 			pd->new.disk = drbd_promote_peer_disk(role->flags,
 							      pd->new.disk);
+			if (role->flags & DRBD_ROLE_OUTDATE_PEERS)
+				pd->new.forced_out = pd->new.repl == DRBD_R_OFF;
 		}
 		disk = drbd_promote_own_disk(role->flags, s->dev[d].new.disk,
 					     good);
@@ -251,6 +248,8 @@ static enum drbd_rv drbd_try_set_role(struct drbd_resource *res,
 	};
 	if (role->flags & DRBD_ROLE_LOCAL_UP_TO_DATE)
 		own->flags |= DRBD_CHG_FORCE_UP_TO_DATE;
+	if (role->flags & DRBD_ROLE_OUTDATE_PEERS)
+		own->flags |= DRBD_CHG_FORCE_QUORUM;
 	if (role->flags & DRBD_ROLE_IGNORE_OPENERS)
 		own->flags |= DRBD_CHG_IGN_OPENERS;
 	if (down_interruptible(&res->change))

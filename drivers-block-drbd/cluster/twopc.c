@@ -521,23 +521,8 @@ static u64 drbd_twopc_send_to_nodes(struct drbd_resource *res, u64 nodes,
 /*
  * On a graceful disconnect, the peer closes its streams as soon as it has the
  * COMMIT, possibly before we have applied it. That is not a network failure.
+ * Only the active transaction may set or clear the flag.
  */
-static void drbd_twopc_set_leaving(struct drbd_resource *res,
-				   const struct drbd_local_change *own,
-				   bool leaving)
-{
-	struct drbd_connection *conn;
-
-	if (FIELD_GET(DRBD_STATE_CONN, own->req.mask & own->req.value) !=
-	    DRBD_C_DISCONNECTING)
-		return;
-	conn = drbd_connection_find(res, own->req.target);
-	if (!conn)
-		return;
-	assign_bit(DRBD_CONN_PEER_LEAVING, &conn->flags, leaving);
-	drbd_connection_put(conn);
-}
-
 static void drbd_twopc_peer_leaves(struct drbd_connection *conn)
 {
 	set_bit(DRBD_CONN_PEER_LEAVING, &conn->flags);
@@ -562,8 +547,6 @@ static void drbd_twopc_finish_own(struct drbd_resource *res, enum drbd_rv rv,
 
 	if (!own)
 		return;
-	if (rv < DRBD_SS_SUCCESS)
-		drbd_twopc_set_leaving(res, own, false);
 	trace_drbd_twopc_end(res, rv, again);
 	cl->own = NULL;
 	own->rv = rv;
@@ -760,10 +743,12 @@ static void drbd_twopc_run_actions(struct drbd_resource *res,
 	lockdep_assert_held(&cl->mutex);
 	if (role)
 		mutex_lock(&cl->role_mutex);
+	WRITE_ONCE(cl->actor, current);
 	do {
 		for (i = 0; i < cl->acts.n; i++)
 			drbd_twopc_run_action(res, &cl->acts.action[i], f);
 	} while (drbd_twopc_next_actions(res, f));
+	WRITE_ONCE(cl->actor, NULL);
 	if (role)
 		mutex_unlock(&cl->role_mutex);
 }
@@ -898,6 +883,7 @@ static enum drbd_rv drbd_check_request_84(struct drbd_connection *conn,
 	return drbd_twopc_check_remote(conn->res, msg);
 }
 
+/* With @ign_outd, a disk that cannot become Outdated is no error. */
 static void drbd_apply_request_84(struct drbd_connection *conn,
 				  const struct drbd_twopc_msg *msg,
 				  bool ign_outd)
@@ -1292,7 +1278,9 @@ static bool drbd_twopc_start_attempt(struct drbd_resource *res,
 	trace_drbd_twopc_begin(res, tid, &own->req);
 	drbd_twopc_start(&cl->tp, &env, &own->req, rv, tid, &cl->acts);
 	drbd_change_cancel(&chg);
-	drbd_twopc_set_leaving(res, own, true);
+	if (cw.kind == DRBD_CW_DISCONNECT &&
+	    drbd_twopc_active(&cl->tp).initiator == res->node_id)
+		twopc_call_on_conn(res, cw.target, drbd_twopc_peer_leaves);
 	drbd_twopc_run_actions(res, &f);
 	return true;
 }

@@ -668,12 +668,12 @@ void drbd_twopc_start(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 			env->twopc_timeout * 100;
 	} else if (!twopc_target_reachable(env, &msg)) {
 		twopc_fail_early(acts, DRBD_SS_NEED_CONNECTION);
-	} else if (!old) {
-		twopc_init_transaction(tp, env, req, &msg);
-		twopc_send_prepare(tp, env, acts);
 	} else {
 		twopc_init_transaction(tp, env, req, &msg);
-		twopc_84_send_request(tp, env, __ffs64(old), acts);
+		if (old)
+			twopc_84_send_request(tp, env, __ffs64(old), acts);
+		else
+			twopc_send_prepare(tp, env, acts);
 	}
 }
 

@@ -489,7 +489,7 @@ static void drbd_detect_finished_resyncs(struct drbd_peer_device *pd)
 	drbd_uuid_detect_finished(&dev->uuids, &env, from,
 				  drbd_bm_partial_nodes(dev), moves);
 	dev->md_dirty |= moves->changed || moves->clear;
-	drbd_bm_mark_obsolete(dev, moves->obsolete);
+	drbd_bm_mark_obsolete(dev, moves->obsolete | moves->clear);
 	for (i = 0; i < DRBD_NODES; i++) {
 		if (!(moves->changed & drbd_node_mask(i)))
 			continue;
@@ -503,9 +503,9 @@ static void drbd_detect_finished_resyncs(struct drbd_peer_device *pd)
 			resynced |= drbd_node_mask(i);
 	}
 	spin_unlock_irq(&st->lock);
-	drbd_volume_move_bitmaps(dev, moves);
 	if (resynced)
 		drbd_forget_outdated_peers(dev, resynced);
+	drbd_volume_move_bitmaps(dev, moves);
 	/* No need to echo this to the sender, unless slots were copied. */
 	if (moves->notify_peers)
 		drbd_send_uuids_to_nodes(dev, moves->nr_copies ?
@@ -572,6 +572,7 @@ static bool drbd_name_real_generation(struct drbd_peer_device *pd)
 		return false;
 	drbd_uuid_replace_slot(&dev->uuids, node, real,
 			       dev->uuids.slots[node].dagtag);
+	drbd_bm_mark_partial_nodes(dev, drbd_node_mask(node));
 	dev->md_dirty = true;
 	return true;
 }
@@ -609,8 +610,10 @@ bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 		return false;
 	flags = drbd_volume_uuid_flags(pd);
 	pd->no_claim = drbd_recheck_suffices(pd, &env);
+	/* From protocol 119 on, the better disk wins despite a claim. */
 	if (pd->hs.d.rule != DRBD_RULE_LOST_QUORUM ||
-	    env.disk != pd->state.disk)
+	    env.disk > pd->state.disk ||
+	    (env.disk < pd->state.disk && pd->conn->link.version >= 119))
 		return flags != drbd_volume_uuid_flags(pd);
 	if (pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY ||
 	    (pd->hs.d.strategy == DRBD_SOURCE_IF_BOTH_FAILED &&
@@ -623,6 +626,9 @@ bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 	} else if (!pd->resync.recheck.differs &&
 		   drbd_follow_same_primary(&env, node, DRBD_D_UP_TO_DATE)) {
 		drbd_bm_mark_obsolete(dev, drbd_node_mask(node));
+		/* Or the next write would set a bit before the retry. */
+		if (!dev->left_out)
+			dev->forgotten &= ~drbd_node_mask(node);
 	}
 	return flags != drbd_volume_uuid_flags(pd);
 }
@@ -638,15 +644,17 @@ bool drbd_peer_primary_overtaken(struct drbd_peer_device *pd)
 	struct drbd_resource *res = dev->res;
 
 	guard(spinlock_irq)(&res->st.lock);
-	return res->st.s.quorum_on && !pd->state.quorum &&
-	       pd->state.role == DRBD_ROLE_PRIMARY &&
-	       pd->state.disk == DRBD_D_DISKLESS &&
-	       drbd_req_disk(dev) == DRBD_D_OUTDATED &&
-	       drbd_uuid_equal(pd->uuids.current_uuid,
-			       dev->uuids.current_uuid) &&
-	       res->cluster.last_primaries &&
-	       !(res->cluster.last_primaries &
-		 drbd_node_mask(pd->conn->node_id));
+	if (!res->st.s.quorum_on || pd->state.quorum ||
+	    pd->state.role != DRBD_ROLE_PRIMARY ||
+	    pd->state.disk != DRBD_D_DISKLESS ||
+	    drbd_req_disk(dev) != DRBD_D_OUTDATED ||
+	    !drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.current_uuid) ||
+	    !res->cluster.last_primaries ||
+	    res->cluster.last_primaries & drbd_node_mask(pd->conn->node_id))
+		return false;
+	if (!drbd_handshake_log_suppressed(pd->conn))
+		drbd_warn(pd, "is a Primary without quorum that has been overtaken; demote it\n");
+	return true;
 }
 
 static void drbd_check_after_connect(struct drbd_peer_device *pd)

@@ -313,7 +313,8 @@ struct drbd_peer_req {
 	struct drbd_interval iv;	/* its interval */
 	struct drbd_al_ref ex;		/* its activity log extents */
 	struct list_head order;		/* entry in drbd_incoming.order */
-	struct list_head entry;		/* in conn->in.batch, held or ready */
+	/* in conn->in.batch, held, ready or discards */
+	struct list_head entry;
 	struct list_head recv_ack;	/* in conn->in.recv_acks, or empty */
 	struct llist_node done;		/* in conn->in.done */
 	struct work_struct work;	/* runs a discard */

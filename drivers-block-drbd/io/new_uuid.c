@@ -189,11 +189,13 @@ static void drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 	weak = drbd_uuid_weak_nodes(&env, dev->res->node_id);
 	if (forced)
 		weak |= drbd_uuid_forced_mask(&env);
-	if (drbd_may_rotate_uuid_84(&dev->uuids, &env, &weak))
+	if (drbd_may_rotate_uuid_84(&dev->uuids, &env, &weak)) {
 		made = drbd_uuid_rotate(&dev->uuids, &env, weak,
 					dev->res->dagtag.now, random);
-	else	/* for discard-younger-primary and discard-older-primary */
+	} else {
+		/* The after-sb-0pri policies read the role from the UUID. */
 		drbd_uuid_set_primary(&dev->uuids, env.role);
+	}
 	if (made) {
 		drbd_uuid_set_exposed(&dev->uuids, dev->uuids.current_uuid,
 				      st->s.old.role);

@@ -180,6 +180,12 @@ static int drbd_seq_wait(struct drbd_peer_device *pd, u32 seq)
 /* The receiver waits at this many writes; far above any max-epoch-size. */
 #define MAX_WRITES	65536
 
+/*
+ * Each discard occupies a worker until it completes. Without a limit for each
+ * connection, one hung disk could take all those of write_wq.
+ */
+#define MAX_DISCARDS	16
+
 /* A batch ends at this size; a write counts as at least BATCH_MIN_BYTES. */
 #define BATCH_BYTES	SZ_128K
 #define BATCH_MIN_BYTES	SZ_4K
@@ -306,16 +312,19 @@ static void drbd_peer_req_retire(struct drbd_peer_req *req)
 	}
 	if (req->flags & DRBD_PEER_REQ_WRITE_ACK)
 		req->pd->in.unacked--;
+	if (req->failed && req->flags & DRBD_PEER_REQ_RECV_ACK)
+		in->unwritten = true;
 	in->pages -= drbd_peer_req_pages(req);
 	drbd_interval_remove(req->pd->dev, &req->iv);
 	drbd_put_ldev(req->pd->dev);
 }
 
-/* Drop a write that was not submitted. To the peer, it was lost in transit. */
+/* Drop a write that was not submitted, after the connection is lost. */
 static void drbd_peer_req_drop(struct drbd_peer_req *req)
 {
 	if (req->bio)
 		drbd_payload_free(req->bio);
+	req->failed = true;
 	drbd_peer_req_retire(req);
 	drbd_peer_req_free(req);
 }
@@ -392,14 +401,46 @@ static void drbd_peer_req_endio(struct bio *bio)
 		drbd_err_ratelimited(req->pd, "peer write failed: %llus +%u: %d\n",
 				     req->sector, req->bytes,
 				     blk_status_to_errno(status));
-		drbd_handle_io_error(dev);
+		drbd_handle_request_error(dev, req->opf);
 	}
 	drbd_peer_req_complete(req, status);
 }
 
+static void drbd_peer_req_queue_discard(struct drbd_peer_req *req)
+{
+	struct drbd_incoming *in = &req->pd->conn->in;
+
+	guard(spinlock_irq)(&req->pd->conn->res->st.lock);
+	if (in->discarding < MAX_DISCARDS) {
+		in->discarding++;
+		queue_work(write_wq, &req->work);
+	} else {
+		list_add_tail(&req->entry, &in->discards);
+	}
+}
+
+/* Complete a discard, and let the next one take its place. */
+static void drbd_peer_req_discard_done(struct drbd_peer_req *req, bool failed)
+{
+	struct drbd_connection *conn = req->pd->conn;
+	struct drbd_peer_req *next;
+
+	spin_lock_irq(&conn->res->st.lock);
+	next = list_first_entry_or_null(&conn->in.discards,
+					struct drbd_peer_req, entry);
+	if (next) {
+		list_del(&next->entry);
+		queue_work(write_wq, &next->work);
+	} else {
+		conn->in.discarding--;
+	}
+	spin_unlock_irq(&conn->res->st.lock);
+	drbd_peer_req_complete(req, failed);
+}
+
 static void drbd_peer_req_discard_timeout(void *req)
 {
-	drbd_peer_req_complete(req, true);
+	drbd_peer_req_discard_done(req, true);
 }
 
 /* A failed discard is no disk error, but failed zeroing is. */
@@ -443,7 +484,7 @@ static void drbd_peer_req_discard_work(struct work_struct *work)
 		drbd_log_local_error(dev, true, sector, bytes, err);
 		drbd_handle_io_error(dev);
 	}
-	drbd_peer_req_complete(req, err);
+	drbd_peer_req_discard_done(req, err);
 }
 
 static void drbd_peer_req_submit(struct drbd_peer_req *req)
@@ -460,7 +501,7 @@ static void drbd_peer_req_submit(struct drbd_peer_req *req)
 	/* Discards sleep until they complete. */
 	if (drbd_peer_req_is_discard(req)) {
 		INIT_WORK(&req->work, drbd_peer_req_discard_work);
-		queue_work(write_wq, &req->work);
+		drbd_peer_req_queue_discard(req);
 		return;
 	}
 	bio_set_dev(bio, drbd_data_bdev(dev->backing));
@@ -538,9 +579,9 @@ static int drbd_peer_write_nack_diskless(struct drbd_peer_device *pd,
 /*
  * Two Primaries of protocol 86 to 101 agree on the order of concurrent writes
  * instead of disconnecting. The node without DRBD_TRANSPORT_TIEBREAKER delays
- * the peer's write until its own is answered. So the resolving node's write is
- * the last one there, and has to be here as well: either it covers the peer's,
- * which is then not written, or it is repeated afterwards.
+ * the peer's write until its own is answered, and so writes the peer's data
+ * last. The node with the flag has to end up with the same data: it skips the
+ * peer's write if its own covers that, and otherwise repeats its own after it.
  *
  * The peer gets a plain P_WRITE_ACK in both cases. After P_SUPERSEDED or
  * P_RETRY_WRITE, the set size that the 8.4 driver expects in P_BARRIER_ACK
@@ -940,6 +981,23 @@ static u32 drbd_slots_for_source(struct drbd_device *dev,
 	return DRBD_BM_ALL_SLOTS;
 }
 
+/* The slots of the nodes that, by the last report of @pd, miss new writes */
+static u32 drbd_slots_left_behind(struct drbd_peer_device *pd)
+{
+	const struct drbd_uuid_slot *slots = pd->dev->uuids.slots;
+	bool primary = pd->state.role == DRBD_ROLE_PRIMARY;
+	u64 weak = primary ? pd->uuids.node_mask : 0;
+	u32 mask = 0;
+	int node;
+
+	for (node = 0; node < DRBD_NODES; node++) {
+		if (weak & drbd_node_mask(node) ||
+		    drbd_uuid_is_valid(pd->uuids.bitmap[node]))
+			mask |= drbd_bm_slot_mask(slots[node].bitmap_index);
+	}
+	return mask;
+}
+
 /* Handle P_OUT_OF_SYNC, once all earlier writes have completed. */
 int drbd_got_out_of_sync(struct drbd_connection *conn,
 			 struct drbd_peer_device *pd, struct drbd_packet *p)
@@ -958,13 +1016,20 @@ int drbd_got_out_of_sync(struct drbd_connection *conn,
 	spin_lock_irq(&conn->res->st.lock);
 	/*
 	 * A third node's P_PEERS_IN_SYNC may predate this write, and must not
-	 * clear its bit. So mark it for all, as the resync would do later.
+	 * clear its bit. So mark it for all, as the resync would do later. That
+	 * only helps until we have the block. For the nodes that go on lacking
+	 * it, record the writer, as P_PEER_ACK would.
 	 */
 	sp = drbd_pd_state(pd);
 	if (sp && (drbd_repl_is_target(sp->old.repl) ||
-		   sp->old.repl == DRBD_R_WF_BITMAP_T))
-		drbd_oos_update(pd->dev, drbd_slots_for_source(pd->dev, sp), 0,
-				w->sector, w->blksize);
+		   sp->old.repl == DRBD_R_WF_BITMAP_T)) {
+		u32 slots = drbd_slots_for_source(pd->dev, sp);
+
+		drbd_oos_update(pd->dev, slots, 0, w->sector, w->blksize);
+		drbd_oos_update_by(pd->dev, conn->node_id,
+				   slots & drbd_slots_left_behind(pd), 0,
+				   w->sector, w->blksize);
+	}
 	pd->resync.lacks = true;
 	drbd_oos_update_peer(pd->dev, conn->node_id, w->sector, w->blksize,
 			     true);
@@ -1030,6 +1095,7 @@ int drbd_incoming_init(struct drbd_connection *conn)
 	INIT_LIST_HEAD(&in->order);
 	INIT_LIST_HEAD(&in->held);
 	INIT_LIST_HEAD(&in->ready);
+	INIT_LIST_HEAD(&in->discards);
 	INIT_LIST_HEAD(&in->recv_acks);
 	INIT_LIST_HEAD(&in->starved);
 	INIT_LIST_HEAD(&in->batch);
@@ -1102,5 +1168,12 @@ void drbd_incoming_down(struct drbd_connection *conn)
 	spin_lock_irq(&st->lock);
 	/* The position itself is still used for reconciliation. */
 	in->dagtag.fresh = false;
+	/*
+	 * A suspended Primary relies on our acks if we reconnect, but not if we
+	 * seem to have rebooted. P_NEG_ACK may not have reached it.
+	 */
+	if (in->unwritten)
+		clear_bit(DRBD_CONN_RECONNECT, &conn->flags);
+	in->unwritten = false;
 	spin_unlock_irq(&st->lock);
 }

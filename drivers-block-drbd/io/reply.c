@@ -594,8 +594,10 @@ drbd_oldest_request_at_peer(struct drbd_connection *conn, bool pending)
 /*
  * Might the peer be stalled through no fault of its own? It keeps the activity
  * log extents of a write until P_PEER_ACK, which needs the barrier acks of all
- * peers, so one slow peer can fill the activity logs of the others. True if it
- * has confirmed the oldest write and another connected peer has not.
+ * peers, so one slow peer can fill the activity logs of the others. True if
+ * another connected peer has yet to confirm the oldest write, and this one has
+ * confirmed it. If it did not get that write, half of the timeout must have
+ * passed since, or a steady writer would keep a hung peer from timing out.
  */
 bool drbd_waits_for_other_peer(struct drbd_connection *conn)
 {
@@ -607,7 +609,11 @@ bool drbd_waits_for_other_peer(struct drbd_connection *conn)
 	lockdep_assert_held(&conn->res->st.lock);
 	req = list_first_entry_or_null(&conn->res->writes, struct drbd_req,
 				       writes);
-	if (!req || !(req->r.net[conn->node_id] & DRBD_REQ_NET_DONE))
+	if (!req || drbd_request_net_unconfirmed(req->r.net[conn->node_id]))
+		return false;
+	if (!(req->r.net[conn->node_id] & DRBD_REQ_NET_DONE) &&
+	    !time_after64(get_jiffies_64(),
+			  req->sent + conn->conf.timeout * HZ / 20))
 		return false;
 	drbd_request_for_each_peer(&req->r, node) {
 		if ((req->r.net[node] & mask) == DRBD_REQ_EXP_BARRIER_ACK)

@@ -84,8 +84,9 @@ struct drbd_state_dev *drbd_req_state(struct drbd_device *dev)
 /*
  * Could this sync target pass for UpToDate without a write that it misses now?
  * It could after a crash, if it has our current UUID and has not reported yet
- * that it knows of the resync. And without P_FLUSH_REQUESTS, it ends an empty
- * resync at once, before P_OUT_OF_SYNC gets there.
+ * that it knows of the resync. A peer that was Established may have adopted
+ * that UUID since its last report. And without P_FLUSH_REQUESTS, it ends an
+ * empty resync at once, before P_OUT_OF_SYNC gets there.
  */
 static bool drbd_target_unaware(struct drbd_device *dev, int node,
 				const struct drbd_state_pd *sp)
@@ -102,6 +103,7 @@ static bool drbd_target_unaware(struct drbd_device *dev, int node,
 		return true;
 	return pd->state.disk >= DRBD_D_CONSISTENT &&
 	       (!dev->uuids.slots[node].uuid ||
+		pd->state.conn == DRBD_R_ESTABLISHED ||
 		drbd_uuid_equal(pd->uuids.current_uuid,
 				dev->uuids.current_uuid));
 }
@@ -801,13 +803,17 @@ void drbd_req_abort(struct drbd_device *dev)
 	queue_work(drbd_wq, &res->finish_work);
 }
 
-/* Will a resync bring peer @node the writes that it has missed on @dev? */
+/*
+ * Is the reconnected peer @node left to a resync, now or after its next attach?
+ * A disk that has failed may lack even the writes that it has acknowledged.
+ */
 static bool drbd_peer_gets_resync(struct drbd_device *dev, int node)
 {
 	struct drbd_state_pd *sp =
 		drbd_states_pd(&dev->res->st, node, dev->volume);
 
-	return sp && (sp->old.repl == DRBD_R_WF_BITMAP_S ||
+	return sp && (sp->old.disk <= DRBD_D_INCONSISTENT ||
+		      sp->old.repl == DRBD_R_WF_BITMAP_S ||
 		      drbd_repl_is_source(sp->old.repl));
 }
 

@@ -189,6 +189,10 @@ static bool interval_blocks(const struct drbd_interval_state *new,
 	if (new->kind == DRBD_INTERVAL_RESYNC_READ &&
 	    old->kind == DRBD_INTERVAL_PEER_WRITE)
 		return interval_older(old, new);
+	/* With disk-drain off, no epoch keeps the writes of a peer in order. */
+	if (new->kind == DRBD_INTERVAL_PEER_WRITE &&
+	    old->kind == DRBD_INTERVAL_PEER_WRITE)
+		return iv_same_peer(new, old) && interval_older(old, new);
 	if (new->kind == DRBD_INTERVAL_PEER_WRITE &&
 	    old->kind == DRBD_INTERVAL_RESYNC_READ && interval_older(new, old))
 		return false;

@@ -2,10 +2,10 @@
 /*
  * Per-connection sender
  *
- * A thread sends on the data stream: first queued jobs, then the transfer log
- * in order. A separate work item sends acks on the control stream. It must not
- * wait for the thread, because the peer may need acks before it accepts more
- * data.
+ * A thread sends on the data stream: first the backlog, then queued jobs, then
+ * the transfer log in order. A separate work item sends acks on the control
+ * stream. It must not wait for the thread, because the peer may need acks
+ * before it accepts more data.
  *
  * Requests that fit into the socket buffer are sent in batches. As that does
  * not wait for the peer, a submitter may do it instead of waking the thread.
@@ -178,7 +178,7 @@ int drbd_send_block(struct drbd_connection *conn, u32 number, int volume,
 {
 	int rv;
 
-	drbd_transport_send_begin(conn->transport, DRBD_DATA_STREAM);
+	drbd_send_begin(conn);
 	rv = __drbd_send_block(conn, number, volume, body, bio, bytes, flags);
 	return drbd_send_flush_unlock(conn) ?: rv;
 }
@@ -401,7 +401,7 @@ static int drbd_sender_send_request(struct drbd_connection *conn,
 	if (!rv && e->state) {
 		rv = drbd_send_flush_unlock(conn) ?:
 		     drbd_send_current_state(e->pd);
-		drbd_transport_send_begin(conn->transport, DRBD_DATA_STREAM);
+		drbd_send_begin(conn);
 	}
 	if (!rv && e->dagtag)
 		rv = drbd_send_dagtag(conn, drbd_req_dagtag_before(req),
@@ -510,19 +510,16 @@ static unsigned int drbd_sender_fill_batch(struct drbd_connection *conn,
 	return n;
 }
 
-/* Free space in the send buffer of the locked data stream */
-static u32 drbd_sender_space(struct drbd_connection *conn)
+/*
+ * A request must not overtake a packet that has joined the backlog since the
+ * stream was locked. drbd_backlog_add() has queued the sender again for that.
+ */
+static bool drbd_sender_may_send(struct drbd_connection *conn)
 {
-	struct drbd_transport_stats stats;
+	lockdep_assert_held(&conn->res->st.lock);
 
-	drbd_transport_stats(conn->transport, DRBD_DATA_STREAM, &stats);
-	return stats.send_buffer_size -
-	       min(stats.send_buffer_used, stats.send_buffer_size);
-}
-
-static bool drbd_sender_connected(struct drbd_connection *conn)
-{
-	return conn->out.up && drbd_incoming_connected(conn);
+	return conn->out.up && !conn->out.nr_backlog &&
+	       drbd_incoming_connected(conn);
 }
 
 /*
@@ -589,10 +586,10 @@ static int drbd_sender_process_log(struct drbd_connection *conn)
 	u32 space, nr;
 	int rv = 0;
 
-	drbd_transport_send_begin(conn->transport, DRBD_DATA_STREAM);
-	space = drbd_sender_space(conn);
+	drbd_send_begin(conn);
+	space = drbd_send_space(conn);
 	spin_lock_irq(&res->st.lock);
-	if (!drbd_sender_connected(conn))
+	if (!drbd_sender_may_send(conn))
 		goto unlock;
 	if (out->sync_uuid_due)
 		volume = drbd_sync_uuid_next(conn,
@@ -664,8 +661,12 @@ static void drbd_run_jobs(struct drbd_connection *conn, struct list_head *jobs,
 {
 	struct drbd_send_work *job;
 
-	while ((job = drbd_dequeue_job(conn, jobs)))
+	while ((job = drbd_dequeue_job(conn, jobs))) {
 		job->run(conn, job, cancel);
+		/* Leave the room in the backlog to those who must not wait. */
+		if (jobs == &conn->out.jobs)
+			drbd_backlog_send(conn);
+	}
 }
 
 static void drbd_send_hint(struct drbd_connection *conn,
@@ -700,9 +701,9 @@ static bool drbd_sender_run_inline(struct drbd_connection *conn)
 	if (conn->out.integrity || READ_ONCE(conn->conf.tls) ||
 	    !drbd_transport_send_trylock(conn->transport, DRBD_DATA_STREAM))
 		return true;
-	space = min(drbd_sender_space(conn), INLINE_SPACE);
+	space = min(drbd_send_space(conn), INLINE_SPACE);
 	spin_lock_irq(&conn->res->st.lock);
-	if (drbd_sender_connected(conn))
+	if (drbd_sender_may_send(conn))
 		n = drbd_sender_fill_batch(conn, space);
 	spin_unlock_irq(&conn->res->st.lock);
 	if (n)
@@ -893,6 +894,7 @@ void drbd_senders_run(struct drbd_resource *res, u64 nodes)
 
 int drbd_outgoing_init(struct drbd_connection *conn)
 {
+	INIT_LIST_HEAD(&conn->out.backlog);
 	INIT_LIST_HEAD(&conn->out.jobs);
 	INIT_LIST_HEAD(&conn->out.acks);
 	mutex_init(&conn->out.sending);
@@ -956,6 +958,7 @@ void drbd_outgoing_stop(struct drbd_connection *conn)
 	mutex_lock(&conn->out.sending);
 	mutex_unlock(&conn->out.sending);
 	cancel_work_sync(&conn->out.ahead_work);
+	drbd_backlog_send(conn);
 	drbd_run_jobs(conn, &conn->out.jobs, true);
 	mutex_lock(&conn->out.acking);
 	drbd_run_jobs(conn, &conn->out.acks, true);

@@ -114,17 +114,22 @@ static void drbd_req_log_refusal(struct drbd_req *req)
 				     req->sector, req->r.size >> SECTOR_SHIFT);
 }
 
-/* A new peer may have raised the block size since the bio was checked. */
-static bool drbd_req_is_aligned(const struct drbd_req *req)
+/*
+ * Since the block layer has checked the bio, a new peer may have raised the
+ * block size, or the device may have shrunk to make room for metadata.
+ */
+static bool drbd_req_is_valid(const struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
 	u32 block = queue_logical_block_size(dev->disk->queue);
+	u64 capacity = get_capacity(dev->disk);
 
 	if (!req->r.size ||
-	    drbd_bio_within_limits(block, req->sector, req->r.size))
+	    (drbd_bio_within_limits(block, req->sector, req->r.size) &&
+	     req->sector + (req->r.size >> SECTOR_SHIFT) <= capacity))
 		return true;
-	drbd_err_ratelimited(dev, "bad bio: %llus +%u, logical blocks of %u\n",
-			     req->sector, req->r.size, block);
+	drbd_err_ratelimited(dev, "bad bio: %llus +%u, size %llus, logical blocks of %u\n",
+			     req->sector, req->r.size, capacity, block);
 	return false;
 }
 
@@ -214,7 +219,7 @@ static void drbd_req_local_complete(struct bio *bio)
 	if (error && !drbd_req_may_fail(req) &&
 	    (!drbd_error_is_request_fault(error) ||
 	     drbd_req_is_replicated(req)))
-		drbd_handle_io_error(dev);
+		drbd_handle_request_error(dev, req->op);
 	/* After an abort, this disk may lack writes that have completed. */
 	if (!op_is_write(req->op) && READ_ONCE(dev->backing->aborted))
 		error = -EIO;
@@ -465,7 +470,13 @@ void drbd_release_flushes(struct drbd_resource *res)
 
 		if (!drbd_epoch_reached(unstable, req->epoch))
 			break;
-		if (io->suspended && !io->accessible && !io->error)
+		/*
+		 * A lost peer may have been given up, as when another volume
+		 * fails its I/O. It can take over until it is left behind.
+		 */
+		if (io->suspended && !io->error &&
+		    (!io->accessible ||
+		     drbd_req_state(req->dev)->old.want_new_uuid))
 			continue;
 		list_del_init(&req->entry);
 		drbd_req_flush_mark_peers(req);
@@ -953,7 +964,7 @@ static void drbd_req_start(struct drbd_req *req, struct bio_list *submit)
 	refused = drbd_req_must_fail(dev, write);
 	if (refused)
 		drbd_req_log_refusal(req);
-	if (refused || !drbd_req_is_aligned(req)) {
+	if (refused || !drbd_req_is_valid(req)) {
 		drbd_req_drop_local_bio(req);
 		drbd_req_dec_in_flight(req);
 		drbd_req_end_master(req, BLK_STS_IOERR);

@@ -96,13 +96,13 @@ static bool drbd_al_is_open(const struct drbd_actlog *log)
 }
 
 static void drbd_al_prefetch_after(struct drbd_device *dev,
-				   const struct drbd_al_ref *ex)
+				   const struct drbd_al_ref *ref)
 {
 	struct drbd_actlog *log = &dev->actlog;
 
-	if (!ex->boundary)
+	if (!ref->boundary)
 		return;
-	drbd_al_prefetch(&log->al, ex->range.last,
+	drbd_al_prefetch(&log->al, ref->range.last,
 			 get_capacity(dev->disk) >> AL_SECTOR_SHIFT);
 	if (log->al.changes)
 		queue_work(drbd_disk_wq, &log->work);
@@ -112,15 +112,15 @@ static void drbd_al_prefetch_after(struct drbd_device *dev,
 static bool drbd_al_grant_waiters(struct drbd_actlog *log,
 				  struct list_head *queue)
 {
-	struct drbd_al_ref *ex, *next;
+	struct drbd_al_ref *ref, *next;
 
-	list_for_each_entry_safe(ex, next, queue, entry) {
-		if (!drbd_al_get(&log->al, &ex->range)) {
+	list_for_each_entry_safe(ref, next, queue, entry) {
+		if (!drbd_al_get(&log->al, &ref->range)) {
 			log->stats.starving++;
 			return false;
 		}
-		ex->queued = false;
-		list_move_tail(&ex->entry, &log->pending);
+		ref->queued = false;
+		list_move_tail(&ref->entry, &log->pending);
 	}
 	return true;
 }
@@ -128,17 +128,17 @@ static bool drbd_al_grant_waiters(struct drbd_actlog *log,
 /* Resume the writes whose extents are on disk now, or never will be. */
 static void drbd_al_wake_waiters(struct drbd_actlog *log)
 {
-	struct drbd_al_ref *ex, *next;
+	struct drbd_al_ref *ref, *next;
 
 	lockdep_assert_held(&log->commit);
 	lockdep_assert_held(&log->lock);
 
 	if (!log->closed && drbd_al_grant_waiters(log, &log->peers))
 		drbd_al_grant_waiters(log, &log->own);
-	list_for_each_entry_safe(ex, next, &log->pending, entry) {
-		ex->logged = !log->error;
-		if (log->error || drbd_al_active(&log->al, &ex->range))
-			list_move_tail(&ex->entry, &log->ready);
+	list_for_each_entry_safe(ref, next, &log->pending, entry) {
+		ref->logged = !log->error;
+		if (log->error || drbd_al_active(&log->al, &ref->range))
+			list_move_tail(&ref->entry, &log->ready);
 	}
 	if (!list_empty(&log->ready))
 		queue_work(drbd_disk_wq, &log->start_work);
@@ -149,7 +149,7 @@ static void drbd_actlog_start_work(struct work_struct *work)
 {
 	struct drbd_actlog *log =
 		container_of(work, struct drbd_actlog, start_work);
-	struct drbd_al_ref *ex, *next;
+	struct drbd_al_ref *ref, *next;
 	struct blk_plug plug;
 	LIST_HEAD(ready);
 
@@ -158,9 +158,9 @@ static void drbd_actlog_start_work(struct work_struct *work)
 	log->blocked -= list_count_nodes(&ready);
 	spin_unlock_irq(&log->lock);
 	blk_start_plug(&plug);
-	list_for_each_entry_safe(ex, next, &ready, entry) {
-		list_del_init(&ex->entry);
-		ex->got(ex, ex->logged);
+	list_for_each_entry_safe(ref, next, &ready, entry) {
+		list_del_init(&ref->entry);
+		ref->got(ref, ref->logged);
 	}
 	blk_finish_plug(&plug);
 }
@@ -176,7 +176,7 @@ static int drbd_al_write_block(struct drbd_device *dev, blk_opf_t flush)
 	lockdep_assert_held(&backing->io);
 
 	sector += (u64)drbd_al_ring_block(&log->ring, plan->head.number) *
-		  (DRBD_MD_BLOCK_SIZE >> SECTOR_SHIFT);
+		  DRBD_MD_BLOCK_SECT;
 	drbd_al_block_encode(backing->block, &plan->head, plan->change,
 			     log->al.extent);
 	return drbd_md_write(backing, sector, flush);
@@ -311,15 +311,15 @@ static void drbd_al_reopen(struct drbd_actlog *log)
 static void drbd_al_close(struct drbd_device *dev)
 {
 	struct drbd_actlog *log = &dev->actlog;
-	struct drbd_al_ref *ex;
+	struct drbd_al_ref *ref;
 
 	guard(spinlock_irq)(&dev->res->st.lock);
 	guard(spinlock)(&log->lock);
 	WRITE_ONCE(log->closed, true);
-	list_for_each_entry(ex, &log->own, entry)
-		drbd_al_put(&log->al, &ex->range);
-	list_for_each_entry(ex, &log->peers, entry)
-		drbd_al_put(&log->al, &ex->range);
+	list_for_each_entry(ref, &log->own, entry)
+		drbd_al_put(&log->al, &ref->range);
+	list_for_each_entry(ref, &log->peers, entry)
+		drbd_al_put(&log->al, &ref->range);
 }
 
 /*
@@ -482,28 +482,28 @@ int drbd_actlog_rewrite(struct drbd_device *dev,
  * Fast path: get the extents of a write if that needs no transaction. The
  * caller holds a disk reference.
  */
-bool drbd_actlog_try_get(struct drbd_device *dev, struct drbd_al_ref *ex,
+bool drbd_actlog_try_get(struct drbd_device *dev, struct drbd_al_ref *ref,
 			 u64 sector, u32 bytes)
 {
 	struct drbd_actlog *log = &dev->actlog;
 	bool hit;
 
-	INIT_LIST_HEAD(&ex->entry);
-	drbd_al_range_init(&ex->range, sector, bytes);
-	ex->incarnation = READ_ONCE(log->incarnation);
-	ex->boundary = ex->range.first != ex->range.last ||
+	INIT_LIST_HEAD(&ref->entry);
+	drbd_al_range_init(&ref->range, sector, bytes);
+	ref->incarnation = READ_ONCE(log->incarnation);
+	ref->boundary = ref->range.first != ref->range.last ||
 		       IS_ALIGNED(sector, BIT(AL_SECTOR_SHIFT));
 	rcu_read_lock();
-	hit = !ex->boundary && drbd_al_is_open(log) &&
-	      drbd_al_try_get(&log->al, &ex->range);
+	hit = !ref->boundary && drbd_al_is_open(log) &&
+	      drbd_al_try_get(&log->al, &ref->range);
 	rcu_read_unlock();
 	if (!hit) {
 		guard(spinlock_irqsave)(&log->lock);
 		if (!drbd_al_is_open(log) ||
-		    !drbd_al_active(&log->al, &ex->range))
+		    !drbd_al_active(&log->al, &ref->range))
 			return false;
-		drbd_al_get(&log->al, &ex->range);
-		drbd_al_prefetch_after(dev, ex);
+		drbd_al_get(&log->al, &ref->range);
+		drbd_al_prefetch_after(dev, ref);
 	}
 	/* Only for statistics, so a lost update is harmless. */
 	data_race(log->stats.hits++);
@@ -512,20 +512,20 @@ bool drbd_actlog_try_get(struct drbd_device *dev, struct drbd_al_ref *ex,
 
 static void drbd_al_refuse_waiters(struct drbd_actlog *log)
 {
-	struct drbd_al_ref *ex;
+	struct drbd_al_ref *ref;
 
 	list_splice_init(&log->peers, &log->own);
-	list_for_each_entry(ex, &log->own, entry) {
-		drbd_al_put(&log->al, &ex->range);
-		ex->queued = false;
-		ex->logged = false;
+	list_for_each_entry(ref, &log->own, entry) {
+		drbd_al_put(&log->al, &ref->range);
+		ref->queued = false;
+		ref->logged = false;
 	}
 	list_splice_tail_init(&log->own, &log->ready);
 	queue_work(drbd_disk_wq, &log->start_work);
 }
 
-/* Slow path, after drbd_actlog_try_get() failed; @ex->got() will be called. */
-void drbd_actlog_get_async(struct drbd_device *dev, struct drbd_al_ref *ex,
+/* Slow path, if drbd_actlog_try_get() fails; @ref->got() will be called. */
+void drbd_actlog_get_async(struct drbd_device *dev, struct drbd_al_ref *ref,
 			   bool peer)
 {
 	struct drbd_actlog *log = &dev->actlog;
@@ -533,35 +533,35 @@ void drbd_actlog_get_async(struct drbd_device *dev, struct drbd_al_ref *ex,
 	guard(spinlock_irqsave)(&log->lock);
 	log->stats.misses++;
 	log->blocked++;
-	ex->queued = !drbd_al_is_open(log) ||
-		     !drbd_al_get(&log->al, &ex->range);
-	if (ex->queued) {
-		list_add_tail(&ex->entry, peer ? &log->peers : &log->own);
+	ref->queued = !drbd_al_is_open(log) ||
+		     !drbd_al_get(&log->al, &ref->range);
+	if (ref->queued) {
+		list_add_tail(&ref->entry, peer ? &log->peers : &log->own);
 		if (log->dying)
 			drbd_al_refuse_waiters(log);
 	} else {
-		list_add_tail(&ex->entry, &log->pending);
-		drbd_al_prefetch_after(dev, ex);
+		list_add_tail(&ref->entry, &log->pending);
+		drbd_al_prefetch_after(dev, ref);
 	}
-	/* The work also finds a slot whose drbd_actlog_put() saw no waiter. */
+	/* Also if queued: a racing drbd_actlog_put() may miss this waiter. */
 	queue_work(drbd_disk_wq, &log->work);
 }
 
 /*
  * Cancel drbd_actlog_get_async() for a peer write. Returns false if it is too
- * late; @ex->got() is then still called.
+ * late; @ref->got() is then still called.
  */
-bool drbd_actlog_cancel_get(struct drbd_device *dev, struct drbd_al_ref *ex)
+bool drbd_actlog_cancel_get(struct drbd_device *dev, struct drbd_al_ref *ref)
 {
 	struct drbd_actlog *log = &dev->actlog;
 
 	guard(spinlock_irqsave)(&log->lock);
-	if (!ex->queued)
+	if (!ref->queued)
 		return false;
-	list_del_init(&ex->entry);
+	list_del_init(&ref->entry);
 	log->blocked--;
 	/* Release any extents it already has, and unblock later waiters. */
-	drbd_al_put(&log->al, &ex->range);
+	drbd_al_put(&log->al, &ref->range);
 	queue_work(drbd_disk_wq, &log->work);
 	return true;
 }
@@ -581,19 +581,19 @@ void drbd_actlog_shutdown(struct drbd_device *dev)
  * Release the extents of a write, after updating the bitmap. Returns true if a
  * local write is waiting for a slot that this freed. Any context.
  */
-bool drbd_actlog_put(struct drbd_device *dev, struct drbd_al_ref *ex)
+bool drbd_actlog_put(struct drbd_device *dev, struct drbd_al_ref *ref)
 {
 	struct drbd_actlog *log = &dev->actlog;
 	bool idle;
 
 	guard(rcu)();
-	if (ex->incarnation != READ_ONCE(log->incarnation))
+	if (ref->incarnation != READ_ONCE(log->incarnation))
 		return false;
-	if (ex->range.first == ex->range.last) {
-		idle = drbd_al_put(&log->al, &ex->range);
+	if (ref->range.first == ref->range.last) {
+		idle = drbd_al_put(&log->al, &ref->range);
 	} else {
 		guard(spinlock_irqsave)(&log->lock);
-		idle = drbd_al_put(&log->al, &ex->range);
+		idle = drbd_al_put(&log->al, &ref->range);
 	}
 	if (!idle || !drbd_al_starving(log))
 		return false;
@@ -639,14 +639,17 @@ void drbd_bm_slot_to_node_map(struct drbd_device *dev, s8 *slot_node)
  */
 static void drbd_bm_mark_partial(struct drbd_device *dev, u32 cleared)
 {
+	u64 nodes = 0;
 	int node;
 
 	for (node = 0; cleared && node < DRBD_NODES; node++) {
 		const struct drbd_uuid_slot *slot = &dev->uuids.slots[node];
 
 		if (cleared & drbd_bm_slot_mask(slot->bitmap_index))
-			dev->partial[node] = slot->uuid;
+			nodes |= drbd_node_mask(node);
 	}
+	if (nodes)
+		drbd_bm_mark_partial_nodes(dev, nodes);
 }
 
 /*
@@ -697,7 +700,7 @@ void drbd_oos_update_peer(struct drbd_device *dev, int node, u64 sector,
 	}
 }
 
-/* May the peer's bits stand for missed writes, not just verify results? */
+/* drbd_bm_has_writes() for the slot of @node */
 bool drbd_oos_from_writes(struct drbd_device *dev, int node)
 {
 	lockdep_assert_held(&dev->res->st.lock);
@@ -720,30 +723,38 @@ void drbd_oos_set_by_verify(struct drbd_device *dev, int node, u64 sector,
 }
 
 /*
- * Were bits set that are not on stable storage yet? If so, a resync write must
- * be durable before it is acknowledged: the source then clears its bit, and
- * after a power loss neither bitmap would know that the block is stale.
+ * Were bits set that are not on stable storage yet? If so, a sync target must
+ * write the bitmap before it writes a block. The source clears its bit on the
+ * acknowledgment, so after a crash no bitmap would show that the block may be
+ * stale here, or that absent nodes lack it; see drbd_md_resync_peers().
  */
 bool drbd_oos_unsaved(struct drbd_device *dev)
 {
-	return drbd_disk_flushes(&dev->disk_conf) &&
-	       atomic_read(&dev->bits_set) != READ_ONCE(dev->bits_saved);
+	return atomic_read(&dev->bits_set) != READ_ONCE(dev->bits_saved);
 }
 
 /*
- * A write set no bits for @nodes, because they got it. Another node of the same
- * generation may lack it, so their bitmaps cannot be used for that node.
+ * The slots of @nodes lack bits for blocks that these nodes have. Another node
+ * of the same generation may lack the blocks, so the slots cannot be used for
+ * that node.
+ *
+ * A disk that is not UpToDate gets blocks of later generations than its own. So
+ * a slot without a UUID is incomplete too, should it get the current one.
  */
 void drbd_bm_mark_partial_nodes(struct drbd_device *dev, u64 nodes)
 {
+	struct drbd_states *st = &dev->res->st;
+	int d = drbd_states_dev(st, dev->volume);
 	unsigned long mask = nodes;
 	int node;
 
-	lockdep_assert_held(&dev->res->st.lock);
+	lockdep_assert_held(&st->lock);
 
 	for_each_set_bit(node, &mask, DRBD_NODES) {
 		if (dev->uuids.slots[node].uuid)
 			dev->partial[node] = dev->uuids.slots[node].uuid;
+		else if (d >= 0 && st->s.dev[d].old.disk != DRBD_D_UP_TO_DATE)
+			dev->partial[node] = dev->uuids.current_uuid;
 	}
 }
 

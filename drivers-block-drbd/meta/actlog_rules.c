@@ -126,9 +126,8 @@ void drbd_al_block_encode(void *block, const struct drbd_al_head *head,
  * one has recorded it.
  *
  * The extent, the flags and the reference count of a slot share one word, so
- * that a single cmpxchg both validates a hit and pins the slot. For the same
- * reason, eviction is by second chance and not by an LRU list. lib/lru_cache.c
- * needs a lock for each hit and accepts no change during a transaction.
+ * that a single cmpxchg both validates a hit and pins the slot. An LRU list
+ * would need a lock for each hit, so eviction uses the clock algorithm instead.
  *
  * The on-disk log is behind if logging was disabled or a write failed. A hit in
  * memory must not permit a write then. drbd_al.unwritten counts the
@@ -261,8 +260,8 @@ int drbd_al_range_init(struct drbd_al_range *range, u64 sector, u32 bytes)
 }
 
 /*
- * Reference @range if it lies in one active extent. RCU is enough instead of
- * the lock: before replacing the log or relying on drbd_al_used() being 0, the
+ * Reference @range if it lies in one active extent. Needs rcu_read_lock() or
+ * the lock. Before replacing the log or relying on drbd_al_used() being 0, the
  * caller must stop new calls and wait for a grace period.
  */
 bool drbd_al_try_get(struct drbd_al *al, struct drbd_al_range *range)
@@ -287,9 +286,9 @@ bool drbd_al_try_get(struct drbd_al *al, struct drbd_al_range *range)
 }
 
 /*
- * Give @extent an idle slot and queue the change. The hand moves down, so that
- * the highest slot is used first, as in other DRBD versions. Its second round
- * ignores AL_ACCESSED, which hits may keep setting.
+ * Give @extent an idle slot and queue the change. The clock hand moves down, so
+ * that the highest slot is used first, as with lib/lru_cache.c. Its second
+ * round ignores AL_ACCESSED, which hits may keep setting.
  */
 static u16 al_alloc_slot(struct drbd_al *al, u32 extent, u64 flags)
 {
@@ -325,7 +324,8 @@ static u16 al_alloc_slot(struct drbd_al *al, u32 extent, u64 flags)
 
 /*
  * Reference the remaining extents of @range, allocating slots as needed.
- * Returns false if the log is full; the references taken so far are kept.
+ * Returns false if the log is full. The references taken so far are kept, so
+ * the caller must not let such incomplete ranges occupy all slots.
  */
 bool drbd_al_get(struct drbd_al *al, struct drbd_al_range *range)
 {

@@ -16,7 +16,10 @@
 /* Slots whose contents each transaction block repeats */
 #define DRBD_AL_CONTEXT		919
 
-/* Limits of the al-extents option, the number of slots */
+/*
+ * Limits of the al-extents option, the number of slots. The minimum leaves room
+ * for two requests of DRBD_AL_REQUEST_EXTENTS that wait for each other's slots.
+ */
 #define DRBD_AL_EXTENTS_MIN	67
 #define DRBD_AL_EXTENTS_MAX	65534
 

@@ -115,6 +115,7 @@ static void drbd_md_endio(struct bio *bio)
 static int drbd_md_io_submit_wait(struct drbd_backing *backing,
 				  struct drbd_md_io *io)
 {
+	bool flush = op_is_flush(io->bio.bi_opf);
 	int err;
 
 	io->backing = backing;
@@ -125,6 +126,9 @@ static int drbd_md_io_submit_wait(struct drbd_backing *backing,
 	if (err)
 		return err;
 	err = blk_status_to_errno(io->bio.bi_status);
+	/* Resynced blocks may be lost with the cache; keep their bits. */
+	if (err && flush)
+		WRITE_ONCE(backing->bitmap_failed, true);
 	bio_uninit(&io->bio);
 	return err;
 }
@@ -225,7 +229,7 @@ static int drbd_backing_flush(struct drbd_backing *backing,
 	return drbd_md_io_submit_wait(backing, io);
 }
 
-/* Flush the write cache of the data device. */
+/* Flush the cache of the data device. After an error, bitmap I/O fails too. */
 int drbd_data_flush(struct drbd_backing *backing)
 {
 	return drbd_backing_flush(backing, drbd_data_bdev(backing));
@@ -580,14 +584,9 @@ static int drbd_bm_batch_write(struct drbd_bm_batch *batch)
 	struct blk_plug plug;
 	struct bio *bio;
 
-	/* After a failed resize, the bitmap may not fit its on-disk area. */
-	if (drbd_bm_page_sector(backing, batch->bm->layout.pages) >
-	    backing->area.bitmap + backing->area.bitmap_sectors)
-		WRITE_ONCE(backing->bitmap_failed, true);
 	/* A cleared bit must not become durable before its data. */
-	if (batch->cleared && READ_ONCE(backing->flush_data) &&
-	    drbd_data_flush(backing))
-		WRITE_ONCE(backing->bitmap_failed, true);
+	if (batch->cleared && READ_ONCE(backing->flush_data))
+		drbd_data_flush(backing);
 	blk_start_plug(&plug);
 	while ((bio = bio_list_pop(&batch->bios))) {
 		drbd_md_io_start(backing, &backing->bitmap_pending);

@@ -70,8 +70,9 @@ fail:
 
 /*
  * Write out changed bitmap pages; the caller holds a disk reference. They are
- * also flushed if &drbd_device.bits_set has changed, which operations on whole
- * slots leave to their callers. On an error, fails the disk and returns false.
+ * also flushed if &drbd_device.bits_set has changed. Operations on whole slots
+ * do not change that counter, so their callers must flush if they need to. On
+ * an error, fails the disk and returns false.
  */
 bool drbd_bitmap_write(struct drbd_device *dev)
 {
@@ -145,8 +146,7 @@ void drbd_bm_clear_tail(struct drbd_device *dev, u64 start)
 
 /*
  * Set or clear all bits of a slot; the caller holds a disk reference. I/O is
- * not suspended. Clearing stops as soon as a write sets a bit in the slot,
- * because that bit must not be lost.
+ * not suspended, so clearing may stop early; see drbd_bm_clear_obsolete().
  */
 void drbd_bm_slot_fill(struct drbd_device *dev, int slot, bool set)
 {
@@ -161,8 +161,9 @@ void drbd_bm_slot_fill(struct drbd_device *dev, int slot, bool set)
 }
 
 /*
- * Clear a slot for as long as it is in &drbd_bitmap.obsolete, from which
- * setting a bit removes it. The caller holds a disk reference.
+ * Clear a slot for as long as it is in &drbd_bitmap.obsolete. A write that sets
+ * a bit removes it from there, so that bit is not lost. A slot in
+ * &drbd_bitmap.grown is left alone. The caller holds a disk reference.
  */
 void drbd_bm_clear_obsolete(struct drbd_device *dev, int slot)
 {
@@ -271,7 +272,14 @@ static void drbd_bm_slot_copy_recheck(struct drbd_device *dev,
 		drbd_bm_slot_fill(dev, to, true);
 }
 
-/* Clear and copy bitmap slots to match a change of the bitmap UUIDs. */
+/*
+ * Clear and copy bitmap slots to match a change of the bitmap UUIDs. The caller
+ * has marked those to clear as obsolete.
+ *
+ * A third node may be wrong about the generation of a peer. After a crash, that
+ * peer would match the old bitmap UUID and get the wrong blocks. So bits are
+ * added before the superblock is written, and only removed after that.
+ */
 void drbd_volume_move_bitmaps(struct drbd_device *dev,
 			      const struct drbd_bitmap_moves *moves)
 {
@@ -280,9 +288,15 @@ void drbd_volume_move_bitmaps(struct drbd_device *dev,
 
 	if ((!moves->clear && !moves->nr_copies) || !drbd_get_ldev(dev))
 		return;
+	for (i = 0; i < moves->nr_copies; i++)
+		drbd_bm_slot_merge(dev,
+				   slots[moves->copies[i].from].bitmap_index,
+				   slots[moves->copies[i].to].bitmap_index);
+	if (!drbd_bitmap_write(dev) || drbd_md_sync(dev))
+		goto out;
 	for (i = 0; i < DRBD_NODES; i++) {
 		if (moves->clear & drbd_node_mask(i))
-			drbd_bm_slot_fill(dev, slots[i].bitmap_index, false);
+			drbd_bm_clear_obsolete(dev, slots[i].bitmap_index);
 	}
 	for (i = 0; i < moves->nr_copies; i++) {
 		/* Both slots have the same UUID afterwards. */
@@ -297,6 +311,7 @@ void drbd_volume_move_bitmaps(struct drbd_device *dev,
 		drbd_bm_slot_copy_recheck(dev, &todo, to->bitmap_index);
 	}
 	drbd_bitmap_write(dev);
+out:
 	drbd_put_ldev(dev);
 }
 
@@ -327,6 +342,8 @@ void drbd_bm_apply_handshake(struct drbd_peer_device *pd,
 		drbd_bm_slot_merge(dev, todo.from, slot);
 		break;
 	case DRBD_BITMAP_CLEAR:
+		scoped_guard(spinlock_irq, &dev->res->st.lock)
+			drbd_bm_mark_partial_nodes(dev, drbd_node_mask(node));
 		drbd_bm_slot_fill(dev, slot, false);
 		break;
 	case DRBD_BITMAP_SET:
@@ -340,8 +357,10 @@ void drbd_bm_apply_handshake(struct drbd_peer_device *pd,
 		if (todo.merge & drbd_node_mask(from))
 			drbd_bm_slot_merge(dev, slots[from].bitmap_index, slot);
 	}
-	if (todo.op != DRBD_BITMAP_KEEP || todo.merge)
-		drbd_bitmap_write(dev);
+	/* The new bitmap UUID must not reach the disk without its bits. */
+	if ((todo.op != DRBD_BITMAP_KEEP || todo.merge) &&
+	    !drbd_bitmap_write(dev))
+		todo.slot_uuid = 0;
 	spin_lock_irq(&dev->res->st.lock);
 	if (r->clear_slot)
 		drbd_uuid_replace_slot(&dev->uuids, node, 0, 0);

@@ -166,6 +166,25 @@ struct drbd_bm_range drbd_bm_extent_pages(const struct drbd_bm_layout *layout,
 }
 
 /*
+ * Unless the number of slots is a power of two, the words for the same 32
+ * blocks can lie on both sides of a page boundary. Returns the mask of the
+ * slots that the start of @page separates from any of @slots, and those blocks
+ * in @bits.
+ */
+u32 drbd_bm_split_slots(const struct drbd_bm_layout *layout, unsigned int page,
+			u32 slots, struct drbd_bm_range *bits)
+{
+	u32 first, before, after;
+
+	bits->start = 32 * div_u64_rem((u64)page * DRBD_BM_PAGE_WORDS,
+				       layout->slots, &first);
+	bits->end = bits->start + 32;
+	before = BIT(first) - 1;
+	after = GENMASK(layout->slots - 1, first);
+	return (slots & before ? after : 0) | (slots & after ? before : 0);
+}
+
+/*
  * The in-memory out-of-sync bitmap
  *
  * A set bit means that a block may differ between this node and the peer that
@@ -350,8 +369,9 @@ void drbd_bm_change_size(struct drbd_bitmap *bm,
 }
 
 /*
- * Do the next step of @walk; false when done. The slots are interleaved, so
- * doing all of them in each step passes through memory only once.
+ * Count or initialize the next DRBD_BM_STEP_BITS bits of @walk; false if none
+ * were left. The slots are interleaved, so doing all of them in each step
+ * passes through memory only once.
  */
 bool drbd_bm_walk_step(struct drbd_bitmap *bm, struct drbd_bm_walk *walk)
 {
@@ -364,6 +384,8 @@ bool drbd_bm_walk_step(struct drbd_bitmap *bm, struct drbd_bm_walk *walk)
 	for (slot = 0; slot < slots; slot++) {
 		struct drbd_bm_range bits = { walk->start, end };
 
+		if (walk->set)
+			bm_note_difference(bm, slot);
 		while (bm_next_span(bm, slot, &bits, &span)) {
 			bm->weight[slot] += bm_span_weight(&span, slots);
 			if (walk->recount)
@@ -372,10 +394,8 @@ bool drbd_bm_walk_step(struct drbd_bitmap *bm, struct drbd_bm_walk *walk)
 			/* The page on disk may hold anything. */
 			__set_bit(span.page, bm->buffer.dirty);
 		}
-		if (walk->set) {
-			bm_note_difference(bm, slot);
+		if (walk->set)
 			bm->grown |= BIT(slot);
-		}
 	}
 	walk->start = end;
 	return true;
@@ -405,7 +425,7 @@ static u64 bm_update_range(struct drbd_bitmap *bm, int slot,
 	return changed;
 }
 
-/* Returns the number of bits changed, as do the other modifiers below. */
+/* Returns the number of bits changed, like drbd_bm_{clear,copy,merge}(). */
 u64 drbd_bm_set(struct drbd_bitmap *bm, int slot, struct drbd_bm_range bits)
 {
 	return bm_update_range(bm, slot, bits, true);
@@ -449,7 +469,7 @@ void drbd_bm_note_writer(struct drbd_bitmap *bm, u32 slots, int node)
 	}
 }
 
-/* Mask of the slots that may have bits from writes of a peer but @node. */
+/* Mask of the slots that may have bits written by peers other than @node. */
 u32 drbd_bm_written_by_others(const struct drbd_bitmap *bm, int node)
 {
 	unsigned int slot;
@@ -572,9 +592,6 @@ unsigned int drbd_bm_extract(const struct drbd_bitmap *bm, int slot, u64 word,
  * that has the day-0 data takes over such a slot with its contents and needs no
  * full sync. A released slot must therefore be made equal to the other vacant
  * slots, or be set completely if there is none to copy from.
- *
- * The UUID of the day-0 data is kept in the entries of node ids that were never
- * used, which have neither a slot nor flags.
  */
 
 /*

@@ -69,6 +69,8 @@ struct drbd_bm_range drbd_bm_extent_bits(const struct drbd_bm_layout *layout,
 					 u64 extent);
 struct drbd_bm_range drbd_bm_extent_pages(const struct drbd_bm_layout *layout,
 					  u64 extent);
+u32 drbd_bm_split_slots(const struct drbd_bm_layout *layout, unsigned int page,
+			u32 slots, struct drbd_bm_range *bits);
 
 /*
  * The in-memory out-of-sync bitmap

@@ -110,7 +110,7 @@ static void drbd_resize_swap_bitmap(struct drbd_resize_ctx *ctx, bool moving)
 	spin_lock_irq(&dev->bm_lock);
 	drbd_bm_change_size(&dev->bm, &ctx->bits, to, !ctx->clean, &walk);
 	spin_unlock_irq(&dev->bm_lock);
-	/* Only writeout reads the flags, so they can follow piecemeal. */
+	/* Only writeout reads the page flags, and bitmap_io keeps it out. */
 	for (i = 0; i < BITS_TO_LONGS(kept); i++) {
 		spin_lock_irq(&dev->bm_lock);
 		to->dirty[i] |= moving ? ~0UL : from.dirty[i];
@@ -136,7 +136,7 @@ static void drbd_resize_mark_last_block(struct drbd_resize_ctx *ctx, u64 before)
 	struct drbd_bm_range last = { before >> shift, (before >> shift) + 1 };
 
 	if (!ctx->clean && ctx->sectors > before &&
-	    before & (BIT_ULL(shift) - 1))
+	    !IS_ALIGNED(before, BIT_ULL(shift)))
 		drbd_bm_slots_set(ctx->dev, DRBD_BM_ALL_SLOTS, last);
 }
 
@@ -150,7 +150,8 @@ static int drbd_resize_move_md(struct drbd_resize_ctx *ctx)
 	bool overlaps = drbd_resize_md_overlaps(ctx);
 	int err = 0;
 
-	lockdep_assert_held(&ctx->backing->bitmap_io);
+	lockdep_assert_held(&dev->actlog.commit);
+	lockdep_assert_held(&backing->bitmap_io);
 
 	mutex_lock(&backing->io);
 	backing->area = ctx->area;
@@ -163,7 +164,15 @@ static int drbd_resize_move_md(struct drbd_resize_ctx *ctx)
 	dev->sb.layout = ctx->layout;
 	dev->sb.effective_size = ctx->sectors;
 	err = err ?: drbd_md_write_superblock(dev, backing, false);
-	/* The caller fails the disk; the old location is still valid. */
+	/*
+	 * The caller fails the disk. The next attach may find the old location,
+	 * so write no more bitmap pages or transactions: they could overwrite
+	 * it, or rely on pages that only the new location has.
+	 */
+	if (err) {
+		WRITE_ONCE(backing->bitmap_failed, true);
+		dev->actlog.error = -EIO;
+	}
 	if (err && !overlaps) {
 		backing->area = from;
 		dev->sb.layout = layout;
@@ -263,8 +272,8 @@ static int drbd_resize_ldev(struct drbd_device *dev,
 /*
  * Change the size of a device, which may be diskless. Waits for the metadata
  * writes, but not for in-flight requests. The size is unchanged after -ENOMEM,
- * -ENOSPC (disk too small), -E2BIG (activity log too small for al-extents) and
- * -EINVAL (invalid layout); any other error has failed the disk.
+ * -ENOSPC (disk too small), -E2BIG (activity log too small for al-extents),
+ * -EINVAL and -EOVERFLOW (invalid layout); any other error has failed the disk.
  */
 int drbd_volume_resize(struct drbd_device *dev,
 		       const struct drbd_resize_args *to)
@@ -386,13 +395,14 @@ static void drbd_limits_stack_io_opt(struct queue_limits *lim,
 				     unsigned int n)
 {
 	unsigned long sectors;
+	unsigned int i;
 
-	for (; n--; peers++) {
-		if (!peers->considered ||
-		    max(lim->io_opt, peers->io_opt) >= SZ_32M)
+	for (i = 0; i < n; i++) {
+		if (!peers[i].considered ||
+		    max(lim->io_opt, peers[i].io_opt) >= SZ_32M)
 			continue;
 		sectors = lcm_not_zero(lim->io_opt >> SECTOR_SHIFT,
-				       peers->io_opt >> SECTOR_SHIFT);
+				       peers[i].io_opt >> SECTOR_SHIFT);
 		if (sectors < SZ_32M >> SECTOR_SHIFT)
 			lim->io_opt = sectors << SECTOR_SHIFT;
 	}

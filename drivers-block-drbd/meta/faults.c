@@ -8,7 +8,6 @@
 #include <linux/moduleparam.h>
 #include <linux/random.h>
 
-#include "../state/log.h"
 #include "meta.h"
 
 static int enable_faults;
@@ -50,8 +49,9 @@ bool drbd_fault(u32 minor, enum drbd_fault fault)
 	    (int)get_random_u32_below(100) >= READ_ONCE(fault_rate))
 		return false;
 	WRITE_ONCE(fault_count, READ_ONCE(fault_count) + 1);
-	drbd_warn_ratelimited(minor, "simulated fault: %s\n",
-			      fault_names[fault]);
+	/* Not drbd_warn(): the device may have been deleted meanwhile. */
+	pr_warn_ratelimited("drbd: minor %u: simulated fault: %s\n", minor,
+			    fault_names[fault]);
 	return true;
 }
 

@@ -180,7 +180,6 @@ static u64 drbd_helper_up_to_date_nodes(struct drbd_resource *res, bool fence)
 	return nodes;
 }
 
-/* The module parameter may change at any time. */
 bool drbd_helper_disabled(void)
 {
 	guard(spinlock_irqsave)(&usermode_helper_lock);

@@ -167,8 +167,9 @@ int drbd_issue_discard(struct block_device *bdev, u64 sector, u32 bytes,
  *   flight no longer count. Takes the state lock.
  * @schedule_resync_request: the state changed; ask a peer for a resync if the
  *   disk needs one. Called under the state lock.
- * @both_up_to_date: our disk and that of the node are UpToDate and Established.
- *   Its last argument voids earlier findings. Called under the state lock.
+ * @both_up_to_date: our disk and that of the node are UpToDate and Established,
+ *   so deal with any bits that are left. If anew is set, a recheck of them must
+ *   start over. Called under the state lock.
  */
 struct drbd_meta_ops {
 	void (*abort_requests)(struct drbd_device *dev);
@@ -198,14 +199,14 @@ bool drbd_generation_lock(struct drbd_device *dev);
 
 int drbd_md_write_superblock(struct drbd_device *dev,
 			     struct drbd_backing *backing, bool moving);
-void drbd_md_sync_backing(struct drbd_device *dev,
-			  struct drbd_backing *backing);
-void drbd_md_sync(struct drbd_device *dev);
+int drbd_md_sync_backing(struct drbd_device *dev, struct drbd_backing *backing);
+int drbd_md_sync(struct drbd_device *dev);
 void drbd_md_sync_all(struct drbd_resource *res);
 void drbd_write_bitmaps(struct drbd_resource *res);
 void drbd_fail_disk(struct drbd_device *dev);
 void drbd_handle_io_error(struct drbd_device *dev);
 void drbd_handle_resync_flush_error(struct drbd_device *dev);
+void drbd_handle_request_error(struct drbd_device *dev, blk_opf_t opf);
 bool drbd_volume_abort_disk(struct drbd_device *dev);
 void drbd_fail_hung_disk(struct drbd_device *dev);
 
@@ -264,7 +265,7 @@ struct drbd_al_ref {
 	 * called after waiting, once the transaction is on disk; with @ok false
 	 * if the disk is failing or detaching. May sleep.
 	 */
-	void (*got)(struct drbd_al_ref *ex, bool ok);
+	void (*got)(struct drbd_al_ref *ref, bool ok);
 };
 
 void drbd_actlog_init(struct drbd_device *dev);
@@ -276,13 +277,13 @@ void drbd_actlog_detach(struct drbd_device *dev);
 int drbd_actlog_rewrite(struct drbd_device *dev,
 			const struct drbd_al_ring *ring);
 
-bool drbd_actlog_try_get(struct drbd_device *dev, struct drbd_al_ref *ex,
+bool drbd_actlog_try_get(struct drbd_device *dev, struct drbd_al_ref *ref,
 			 u64 sector, u32 bytes);
-void drbd_actlog_get_async(struct drbd_device *dev, struct drbd_al_ref *ex,
+void drbd_actlog_get_async(struct drbd_device *dev, struct drbd_al_ref *ref,
 			   bool peer);
-bool drbd_actlog_cancel_get(struct drbd_device *dev, struct drbd_al_ref *ex);
+bool drbd_actlog_cancel_get(struct drbd_device *dev, struct drbd_al_ref *ref);
 void drbd_actlog_shutdown(struct drbd_device *dev);
-bool drbd_actlog_put(struct drbd_device *dev, struct drbd_al_ref *ex);
+bool drbd_actlog_put(struct drbd_device *dev, struct drbd_al_ref *ref);
 bool drbd_actlog_in_use(struct drbd_device *dev, u64 sector, u32 bytes);
 
 void drbd_bm_slot_to_node_map(struct drbd_device *dev, s8 *slot_node);

@@ -70,7 +70,9 @@ void drbd_volume_uuid_env(struct drbd_device *dev, struct drbd_uuid_env *env)
 	env->disk = s->dev[d].old.disk;
 	env->members = s->old.members;
 	env->removed = dev->forgotten & ~s->old.members;
-	env->owed = dev->crash_owed | dev->orphaned | dev->synced;
+	/* Any node may get our generation from one that lacks a write of it. */
+	env->owed = dev->left_out ? ~0ULL :
+		    dev->crash_owed | dev->orphaned | dev->synced;
 	for (c = 0; c < s->nconn; c++) {
 		const struct drbd_state_conn *sc = &s->conn[c];
 		const struct drbd_state_pd *sp = drbd_state_pd(s, d, c);
@@ -171,15 +173,16 @@ u64 drbd_bm_partial_nodes(const struct drbd_device *dev)
 
 	for (i = 0; i < DRBD_NODES; i++)
 		if (dev->uuids.slots[i].uuid &&
-		    dev->partial[i] == dev->uuids.slots[i].uuid)
+		    drbd_uuid_equal(dev->partial[i], dev->uuids.slots[i].uuid))
 			mask |= drbd_node_mask(i);
 	return mask;
 }
 
 /*
- * With @got_stable, we are about to send DRBD_UUID_FLAG_GOT_STABLE: record in
- * &drbd_device.settled whether we claim newer data than the peer. Without it,
- * the UUIDs have been compared, and that claim is dropped.
+ * Update the peer's bit in &drbd_device.settled. Call with @got_stable before
+ * sending DRBD_UUID_FLAG_GOT_STABLE, which sets the bit if we claim newer data
+ * than the peer. Call without it once the UUIDs have been compared, which
+ * clears the bit.
  */
 void drbd_uuid_mark_settled(struct drbd_peer_device *pd, bool got_stable)
 {
@@ -219,15 +222,24 @@ void drbd_device_state_changed(struct drbd_device *dev)
 {
 	const struct drbd_state_vector *s = &dev->res->st.s;
 	int d = drbd_states_dev(&dev->res->st, dev->volume);
-	unsigned int c;
+	unsigned int c, n;
 
 	lockdep_assert_held(&dev->res->st.lock);
 
 	drbd_meta_ops->schedule_resync_request(dev);
+	/* The disk matches its UUID again; see drbd_bm_mark_partial_nodes(). */
+	for (n = 0; d >= 0 && n < DRBD_NODES; n++) {
+		if (s->dev[d].old.disk == DRBD_D_UP_TO_DATE &&
+		    !dev->uuids.slots[n].uuid)
+			dev->partial[n] = 0;
+	}
 	for (c = 0; d >= 0 && c < s->nconn; c++) {
 		if (drbd_state_pd(s, d, c)->old.repl != DRBD_R_OFF)
 			dev->doubted &= ~drbd_node_mask(s->conn[c].node_id);
-		/* Others may resync a far member, and fail to tell us. */
+		/*
+		 * A member that we only reach through other nodes may get our
+		 * current generation by a resync that we do not learn of.
+		 */
 		if (drbd_state_pd(s, d, c)->old.repl == DRBD_R_OFF &&
 		    s->old.role != DRBD_ROLE_PRIMARY &&
 		    s->old.members & drbd_node_mask(s->conn[c].node_id))
@@ -239,10 +251,11 @@ void drbd_device_state_changed(struct drbd_device *dev)
 		if (!drbd_both_up_to_date(s, d, c))
 			continue;
 		dev->crash_owed &= ~drbd_node_mask(s->conn[c].node_id);
-		dev->orphaned &= ~drbd_node_mask(s->conn[c].node_id);
 		dev->write_failed &= ~drbd_node_mask(s->conn[c].node_id);
-		if (!drbd_oos_from_writes(dev, s->conn[c].node_id))
+		if (!drbd_oos_from_writes(dev, s->conn[c].node_id)) {
+			dev->orphaned &= ~drbd_node_mask(s->conn[c].node_id);
 			dev->synced &= ~drbd_node_mask(s->conn[c].node_id);
+		}
 		drbd_meta_ops->both_up_to_date(dev, s->conn[c].node_id,
 					       s->dev[d].disks_changed);
 	}
@@ -320,36 +333,46 @@ static u32 drbd_md_storable_flags(struct drbd_device *dev, bool *all)
 /*
  * Write the bitmap before DRBD_MDF_PRIMARY_IND is cleared or
  * DRBD_MDF_CONSISTENT is set. An attach then no longer adds the bits of the
- * activity log, or those of drbd_md_resync_peers(), respectively.
+ * activity log, or those of drbd_md_resync_peers(), respectively. The log also
+ * covers the writes in the cache of the data device, so flush that first, even
+ * if the disk is Inconsistent. If that fails, DRBD_MDF_PRIMARY_IND stays set.
  */
 static void drbd_md_write_bitmap_before_flags(struct drbd_device *dev)
 {
 	struct drbd_states *st = &dev->res->st;
+	bool all, consistent;
 	u32 changes;
-	bool all;
 
 	if (!READ_ONCE(dev->md_dirty))
 		return;
 	spin_lock_irq(&st->lock);
 	changes = dev->md_changes;
 	drbd_md_storable_flags(dev, &all);
-	all = all && dev->sb.flags & DRBD_MDF_CONSISTENT;
+	consistent = dev->sb.flags & DRBD_MDF_CONSISTENT;
 	spin_unlock_irq(&st->lock);
-	if (all || !drbd_bitmap_write(dev))
+	if (!all)
+		drbd_flush_before_md(dev->backing);
+	if ((all && consistent) || !drbd_bitmap_write(dev))
 		return;
 	spin_lock_irq(&st->lock);
 	dev->md_settled = changes;
 	spin_unlock_irq(&st->lock);
 }
 
-/* Copy the in-memory metadata into @sb. */
-static void drbd_md_fill_superblock(struct drbd_device *dev, struct drbd_sb *sb)
+/* Copy the UUIDs and flags that are in use to @dev->sb. */
+static void drbd_md_fill_superblock(struct drbd_device *dev)
 {
+	struct drbd_sb *sb = &dev->sb;
+	u32 keep = 0;
 	bool all;
 	int i;
 
 	lockdep_assert_held(&dev->res->st.lock);
 
+	/* Until the bitmap is written, drbd_md_resync_peers() needs this. */
+	if (!(sb->flags & DRBD_MDF_CONSISTENT) &&
+	    dev->md_settled != dev->md_changes)
+		keep = DRBD_MDF_PEER_CONNECTED;
 	sb->current_uuid = dev->uuids.current_uuid;
 	sb->members = dev->res->st.s.old.members;
 	sb->node_id = dev->res->node_id;
@@ -357,11 +380,14 @@ static void drbd_md_fill_superblock(struct drbd_device *dev, struct drbd_sb *sb)
 	dev->md_dirty |= !all;
 	for (i = 0; i < DRBD_NODES; i++) {
 		const struct drbd_uuid_slot *slot = &dev->uuids.slots[i];
+		u32 kept = sb->peers[i].flags & keep & ~slot->flags;
 
+		if (kept)
+			dev->md_dirty = true;
 		sb->peers[i] = (struct drbd_sb_peer) {
 			.bitmap_uuid = slot->uuid,
 			.bitmap_dagtag = slot->dagtag,
-			.flags = slot->flags & ~DRBD_MDF_HAVE_BITMAP,
+			.flags = (slot->flags | kept) & ~DRBD_MDF_HAVE_BITMAP,
 			.bitmap_index = slot->bitmap_index,
 		};
 	}
@@ -391,7 +417,7 @@ int drbd_md_write_superblock(struct drbd_device *dev,
 	moving |= backing->torn;
 	spin_lock_irq(&dev->res->st.lock);
 	dev->md_dirty = moving;
-	drbd_md_fill_superblock(dev, &dev->sb);
+	drbd_md_fill_superblock(dev);
 	if (moving)
 		drbd_md_mark_moving(&dev->sb);
 	spin_unlock_irq(&dev->res->st.lock);
@@ -408,8 +434,8 @@ int drbd_md_write_superblock(struct drbd_device *dev,
 	return err;
 }
 
-/* drbd_md_sync() for callers that keep @backing alive otherwise. */
-void drbd_md_sync_backing(struct drbd_device *dev, struct drbd_backing *backing)
+/* drbd_md_sync() without a disk reference; the caller pins @backing. */
+int drbd_md_sync_backing(struct drbd_device *dev, struct drbd_backing *backing)
 {
 	int err = 0;
 
@@ -422,15 +448,19 @@ void drbd_md_sync_backing(struct drbd_device *dev, struct drbd_backing *backing)
 		drbd_err(dev, "cannot write metadata: %d\n", err);
 		drbd_fail_disk(dev);
 	}
+	return err;
 }
 
 /* Write the superblock if it is dirty. An error fails the disk. */
-void drbd_md_sync(struct drbd_device *dev)
+int drbd_md_sync(struct drbd_device *dev)
 {
+	int err;
+
 	if (!drbd_get_ldev(dev))
-		return;
-	drbd_md_sync_backing(dev, dev->backing);
+		return -ENODEV;
+	err = drbd_md_sync_backing(dev, dev->backing);
 	drbd_put_ldev(dev);
+	return err;
 }
 
 void drbd_md_sync_all(struct drbd_resource *res)
@@ -518,4 +548,18 @@ void drbd_handle_resync_flush_error(struct drbd_device *dev)
 {
 	WRITE_ONCE(dev->backing->bitmap_failed, true);
 	drbd_fail_disk(dev);
+}
+
+/*
+ * Handle the failure of a request with @opf. If it included a flush, which is
+ * also how REQ_FUA may be implemented, other writes can be lost with the cache.
+ * Only the activity log and the bitmap on disk cover those, so it takes an
+ * attach to resync them. The caller holds a disk reference. Any context.
+ */
+void drbd_handle_request_error(struct drbd_device *dev, blk_opf_t opf)
+{
+	if (op_is_flush(opf) && bdev_write_cache(drbd_data_bdev(dev->backing)))
+		drbd_handle_resync_flush_error(dev);
+	else
+		drbd_handle_io_error(dev);
 }

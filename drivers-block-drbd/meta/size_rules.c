@@ -22,6 +22,7 @@
 
 #include "../state/flag_rules.h"
 #include "size_rules.h"
+#include "superblock_rules.h"
 #include "uuid_rules.h"
 
 /* Smallest limit of the peers, 0 for none; @all_known if no disk is absent */
@@ -244,8 +245,8 @@ bool drbd_attach_area_is_clean(const struct drbd_sb *sb,
  * between every pair.
  */
 
-#define AL_KIB_MIN		32
-#define AL_KIB_MAX		(16 * 1024 * 1024)
+#define AL_KIB_MIN		(4 * DRBD_AL_BLOCKS_MIN)
+#define AL_KIB_MAX		(4 * DRBD_AL_BLOCKS_MAX)
 #define AL_STRIPES_MAX		1024
 #define AL_STRIPE_KIB_MIN	4
 
@@ -262,7 +263,7 @@ int drbd_al_layout_check(u32 stripes, u32 stripe_kib)
 
 static bool resize_needs_primary(const struct drbd_resize *resize)
 {
-	bool old = false;
+	bool old_peer = false;
 	unsigned int i;
 
 	if (resize->primary && resize->disk == DRBD_D_UP_TO_DATE)
@@ -274,9 +275,9 @@ static bool resize_needs_primary(const struct drbd_resize *resize)
 			continue;
 		if (peer->primary && peer->pdsk == DRBD_D_UP_TO_DATE)
 			return false;
-		old = true;
+		old_peer = true;
 	}
-	return old;
+	return old_peer;
 }
 
 /* Returns 0 or an &enum drbd_ret. */

@@ -2,9 +2,9 @@
 /*
  * Metadata geometry, the superblock and its validation
  *
- * Other kernels and drbdmeta must find the metadata again, and drbdmeta rejects
- * offsets that differ from its own calculation. The formulas here are therefore
- * part of the on-disk format.
+ * drbdmeta, the tool that creates the metadata, rejects offsets that differ
+ * from its own calculation. The formulas here are therefore part of the on-disk
+ * format.
  *
  * Internal metadata is at the end of the device, where an existing file system
  * is least likely to have data; it moves when the device grows. The superblock
@@ -164,6 +164,7 @@ int drbd_md_calc_layout(int idx, u64 md_capacity, struct drbd_md_layout *layout)
 }
 
 /*
+ * Convert the offsets in @layout to sectors of the metadata device, whose size
  * @md_capacity must be 8 to 2^62 sectors. @layout may be unchecked: the result
  * is then meaningless, but nothing overflows.
  */
@@ -171,21 +172,21 @@ void drbd_md_calc_area(int idx, u64 md_capacity,
 		       const struct drbd_md_layout *layout,
 		       struct drbd_md_area *area)
 {
-	s64 at = md_sb_position(idx, md_capacity);
+	s64 sb_sector = md_sb_position(idx, md_capacity);
 
-	area->superblock = at;
-	area->al = at + layout->al_offset;
-	area->bitmap = at + layout->bm_offset;
+	area->superblock = sb_sector;
+	area->al = sb_sector + layout->al_offset;
+	area->bitmap = sb_sector + layout->bm_offset;
 	if (drbd_md_internal(idx)) {
 		area->bitmap_sectors =
 			(s64)layout->al_offset - layout->bm_offset;
 		area->first = area->bitmap;
-		area->last = at + DRBD_MD_BLOCK_SECT - 1;
+		area->last = sb_sector + DRBD_MD_BLOCK_SECT - 1;
 	} else {
 		area->bitmap_sectors =
 			(s64)layout->md_size_sect - layout->bm_offset;
-		area->first = at;
-		area->last = at + layout->md_size_sect - 1;
+		area->first = sb_sector;
+		area->last = sb_sector + layout->md_size_sect - 1;
 	}
 }
 
@@ -212,7 +213,7 @@ u64 drbd_md_calc_capacity(int idx, u64 backing_capacity, u64 md_capacity,
 		    drbd_md_max_sectors(bytes_per_bit, bits_per_long));
 }
 
-/* Old superblocks have 0 for both; the caller replaces that first. */
+/* The 0/0 of metadata that predates striping is converted when decoding. */
 bool drbd_md_striping_valid(u32 al_stripes, u32 al_stripe_size_4k)
 {
 	u64 blocks = (u64)al_stripes * al_stripe_size_4k;
@@ -399,7 +400,7 @@ void drbd_sb_encode_v09(const struct drbd_sb *sb, bool have_bitmap, void *block)
 		disk->history[i] = cpu_to_be64(sb->history[i]);
 }
 
-/* Mask of the bitmap slots that no node has; invalid indexes are ignored. */
+/* Mask of the bitmap slots that no node has; bm_max_peers must be valid. */
 u32 drbd_sb_vacant_slots(const struct drbd_sb *sb)
 {
 	u64 vacant = BIT_ULL(sb->layout.bm_max_peers) - 1;
@@ -415,15 +416,12 @@ u32 drbd_sb_vacant_slots(const struct drbd_sb *sb)
 }
 
 /*
- * Presenting version 8 metadata as version 9 metadata with one peer
+ * Version 8 metadata
  *
- * A two-node cluster managed by DRBD 8 tools keeps its metadata format, so that
- * it can return to an older kernel at any time. With one peer, bitmap and
- * activity log are identical in both versions; only the superblock differs. The
- * rest of the driver only sees peers with node ids.
- *
- * Version 8 has no node ids. The peer gets the id, 0 or 1, that this node does
- * not have.
+ * A resource in 8.4 mode keeps this format, so that it can return to the 8.4
+ * driver at any time. The bitmap and the activity log are those of version 9
+ * with one peer; only the superblock is converted. It has no node ids, so the
+ * peer gets the id, 0 or 1, that this node does not have.
  *
  * Dagtags, history beyond two UUIDs, quorum information and some flags of the
  * peer cannot be stored in version 8, and are lost.
@@ -670,7 +668,7 @@ static struct md_field md_find_bad_field(int idx, u64 md_capacity,
 	return (struct md_field) {};
 }
 
-/* Granularity and striping of @sb must have been checked already. */
+/* bm_bytes_per_bit and the striping of @sb must have been checked already. */
 int drbd_md_check_layout(int idx, u64 md_capacity, const struct drbd_sb *sb,
 			 struct drbd_md_error_info *info)
 {
@@ -706,7 +704,7 @@ static int md_check_slots(const struct drbd_sb *sb,
 
 		if (index < -1 || index >= (s32)sb->layout.bm_max_peers)
 			return md_refuse(info, DRBD_ERR_MD_INVALID,
-					 "peer node id %d: bitmap index (%d) exceeds allocated bitmap slots (%d)",
+					 "peer node id %d: bitmap index (%d) exceeds allocated bitmap slots (%u)",
 					 i, index, sb->layout.bm_max_peers);
 		if (index == -1)
 			continue;
@@ -741,7 +739,7 @@ static int md_check_own_node(const struct drbd_sb *sb, int node_id,
 
 /*
  * Decode @block (DRBD_MD_BLOCK_SIZE bytes, 8-byte aligned) into @sb and check
- * it. Only the members of @attach up to node_id are used.
+ * it. Of @attach, this uses idx, md_capacity, v08_allowed and node_id.
  */
 int drbd_md_decode_and_check(const void *block,
 			     const struct drbd_md_attach *attach,
@@ -771,29 +769,29 @@ int drbd_md_check_attach(const struct drbd_sb *sb,
 			 struct drbd_md_error_info *info)
 {
 	unsigned int vacant = hweight32(drbd_sb_vacant_slots(sb));
-	u64 least = drbd_md_min_sectors(attach->idx);
+	u64 md_min = drbd_md_min_sectors(attach->idx);
 	unsigned int needed = 0;
-	u64 max;
+	u64 capacity;
 	int i;
 
 	if (!attach->bitmap && attach->peers)
 		return md_refuse(info, DRBD_ERR_INVALID_REQUEST,
 				 "Disabling bitmap allocation with peers defined is not allowed");
-	max = drbd_md_calc_capacity(attach->idx, attach->backing_capacity,
-				    attach->md_capacity, &sb->layout,
-				    attach->bits_per_long);
-	if (max < attach->disk_size)
+	capacity = drbd_md_calc_capacity(attach->idx, attach->backing_capacity,
+					 attach->md_capacity, &sb->layout,
+					 attach->bits_per_long);
+	if (capacity < attach->disk_size)
 		return md_refuse(info, DRBD_ERR_DISK_TOO_SMALL,
 				 "max capacity %llu smaller than disk size %llu",
-				 max, attach->disk_size);
-	if (attach->md_capacity < least)
+				 capacity, attach->disk_size);
+	if (attach->md_capacity < md_min)
 		return md_refuse(info, DRBD_ERR_MD_DISK_TOO_SMALL,
 				 "refusing attach: md-device too small, at least %llu sectors needed for this meta-disk type",
-				 least);
-	if (max < attach->virtual_size)
+				 md_min);
+	if (capacity < attach->virtual_size)
 		return md_refuse(info, DRBD_ERR_DISK_TOO_SMALL,
 				 "Current (diskless) capacity %llu, cannot attach smaller (%llu) disk",
-				 attach->virtual_size, max);
+				 attach->virtual_size, capacity);
 	for (i = 0; i < DRBD_NODES; i++) {
 		if (attach->bitmap_peers & drbd_node_mask(i) &&
 		    sb->peers[i].bitmap_index == -1)
@@ -801,7 +799,7 @@ int drbd_md_check_attach(const struct drbd_sb *sb,
 	}
 	if (needed > vacant)
 		return md_refuse(info, DRBD_ERR_INVALID_REQUEST,
-				 "Not enough free bitmap slots (available=%d, needed=%d)",
+				 "Not enough free bitmap slots (available=%u, needed=%u)",
 				 vacant, needed);
 	if (attach->primary && attach->exposed_uuid &&
 	    !attach->peer_up_to_date &&
@@ -832,7 +830,8 @@ int drbd_md_check_shrink(const struct drbd_sb *sb, u64 new_size, u64 disk_size,
 
 /*
  * Was the device in use, here or on another node, without this peer before the
- * restart? The tools then wait for the peer only for degr-wfc-timeout.
+ * restart? At boot, drbdadm then waits for the peer for degr-wfc-timeout
+ * instead of wfc-timeout.
  */
 bool drbd_md_degraded(u32 flags, u32 peer_flags, enum drbd_node_role role)
 {
@@ -842,10 +841,10 @@ bool drbd_md_degraded(u32 flags, u32 peer_flags, enum drbd_node_role role)
 }
 
 /*
- * Keep PRIMARY_IND on disk until all that the activity log covers is in the
- * on-disk bitmap (@settled); without the flag, the log is ignored after a
- * crash. If the result differs from @flags, the caller writes the bitmap and
- * then the superblock again.
+ * The flags to write in place of @stored, if @flags are wanted. drbdmeta only
+ * applies the activity log if DRBD_MDF_PRIMARY_IND is set, so that flag stays
+ * until the bits of all logged extents are on disk (@settled). If the result
+ * differs from @flags, the caller writes the bitmap and the superblock again.
  */
 u32 drbd_md_flags_to_store(u32 stored, u32 flags, bool settled)
 {
@@ -855,8 +854,8 @@ u32 drbd_md_flags_to_store(u32 stored, u32 flags, bool settled)
 /*
  * A crash with the activity log disabled loses the out-of-sync bits that were
  * only in memory. Returns the mask of the slots that must be set completely: on
- * a Primary all, on a Secondary the vacant ones and those of nodes that were
- * left behind. DRBD_MDF_CRASHED_PRIMARY alone may be from an earlier crash.
+ * a Primary all, on a Secondary the vacant ones and those of nodes that have a
+ * bitmap UUID. DRBD_MDF_CRASHED_PRIMARY alone may be from an earlier crash.
  */
 u32 drbd_md_lost_slots(const struct drbd_sb *sb)
 {
@@ -881,8 +880,9 @@ u32 drbd_md_lost_slots(const struct drbd_sb *sb)
  *
  * A block that is resynced from peer A also gets its bit set for any peer B
  * that lacks it, but a crash loses that bit unless the page was written. The
- * bit for A is on disk from the start of the resync and is only cleared by the
- * same page write, so it can stand in for the lost one.
+ * bit for A is on disk before the block is written, and is only cleared by the
+ * same page write, so it can stand in for the lost one. Where the two bits are
+ * on different pages, the attach has to assume that the one for B was lost.
  */
 u64 drbd_md_resync_peers(const struct drbd_sb *sb)
 {

@@ -39,8 +39,9 @@
 #define DRBD_AL_BLOCKS_MIN	8
 #define DRBD_AL_BLOCKS_MAX	4194304
 
-/* 1 PiB, and the highest usable bit number on 32-bit architectures */
+/* Largest device: 1 PiB */
 #define DRBD_MAX_SECTORS	BIT_ULL(41)
+/* Most bits per bitmap slot on 32-bit architectures */
 #define DRBD_MAX_BIT_32		0xffff7fffU
 
 /* Absolute location of the metadata, in sectors */
@@ -110,12 +111,12 @@ struct drbd_md_attach {
 	int idx;		/* checked by drbd_md_check_device() */
 	u64 backing_capacity;
 	u64 md_capacity;
-	unsigned int bits_per_long;
+	unsigned int bits_per_long;	/* BITS_PER_LONG, except in tests */
 	bool v08_allowed;	/* accept the format of DRBD 8.4 */
 	int node_id;		/* local node id; -1 skips its checks */
 	bool bitmap;		/* the disk option "bitmap" */
 	u64 disk_size;		/* configured size, or 0 */
-	u64 virtual_size;	/* current size of the device, or 0 */
+	u64 virtual_size;	/* size of the DRBD device, or 0 */
 	u64 peers;		/* mask of the configured peers */
 	u64 bitmap_peers;	/* those of them that need a bitmap slot */
 	bool primary;

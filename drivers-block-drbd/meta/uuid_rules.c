@@ -222,6 +222,19 @@ int drbd_uuid_free_index(const struct drbd_uuids *ids)
 	return index < ids->max_peers ? index : -1;
 }
 
+/* Likewise, but only if a node without a bitmap has the bitmap UUID @uuid */
+int drbd_uuid_vacant_index(const struct drbd_uuids *ids, u64 uuid)
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (!(ids->slots[n].flags & DRBD_MDF_HAVE_BITMAP) &&
+		    drbd_uuid_equal(ids->slots[n].uuid, uuid))
+			return drbd_uuid_free_index(ids);
+	}
+	return -1;
+}
+
 /* Is this peer left behind by a new generation? */
 static bool uuid_peer_left_behind(const struct drbd_uuid_peer *peer,
 				  const struct drbd_uuid_slot *slot, bool weak)
@@ -495,13 +508,14 @@ void drbd_uuid_start_target(struct drbd_uuids *ids,
 /*
  * Another source, which does not know the UUID adopted above, takes over the
  * initial resync. That UUID may be newer than its data, and must not end up in
- * the history. Returns false if there is none.
+ * the history. Returns false if there is none, or if the first resync has
+ * finished meanwhile.
  */
 bool drbd_uuid_restart_initial_sync(struct drbd_uuids *ids)
 {
 	int n;
 
-	if (drbd_uuid_unset(ids->current_uuid))
+	if (drbd_uuid_unset(ids->current_uuid) || ids->history[0])
 		return false;
 	for (n = 0; n < DRBD_NODES; n++) {
 		if (drbd_uuid_equal(ids->slots[n].uuid, ids->current_uuid))
@@ -1408,13 +1422,15 @@ void drbd_uuid_build_packet(const struct drbd_uuids *ids,
 
 /*
  * Recheck @todo when the connect commits. The node whose bitmap is to be copied
- * may have been resynced meanwhile; fall back to a full resync then.
+ * may have been resynced or forgotten meanwhile; fall back to a full resync
+ * then.
  */
 void drbd_bitmap_op_recheck(struct drbd_bitmap_todo *todo,
 			    const struct drbd_uuids *ids, u64 partial)
 {
 	if (todo->op == DRBD_BITMAP_COPY &&
 	    ((partial & drbd_node_mask(todo->from)) ||
+	     !(ids->slots[todo->from].flags & DRBD_MDF_HAVE_BITMAP) ||
 	     !drbd_uuid_equal(ids->slots[todo->from].uuid, todo->from_uuid)))
 		todo->op = DRBD_BITMAP_SET;
 }

@@ -106,6 +106,7 @@ void drbd_uuid_set_primary(struct drbd_uuids *ids, enum drbd_node_role role);
 u64 drbd_uuid_max_dagtag(const struct drbd_uuids *ids);
 
 int drbd_uuid_free_index(const struct drbd_uuids *ids);
+int drbd_uuid_vacant_index(const struct drbd_uuids *ids, u64 uuid);
 u64 drbd_uuid_save_in_slots(struct drbd_uuids *ids,
 			    const struct drbd_uuid_env *env, u64 weak,
 			    u64 dagtag, u64 fresh);

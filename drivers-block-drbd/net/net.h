@@ -29,9 +29,15 @@ int drbd_send_result(struct drbd_connection *conn, int rv);
  * Sending packets
  *
  * These functions sleep, and return 0 or a negative errno. A transport error
- * also tears down the connection. Packets are never interleaved on a stream.
+ * also tears down the connection. Packets are never interleaved on a stream,
+ * and keep their order. On the data stream, drbd_send_packet() does not wait
+ * for the peer; see net/send.c.
  */
 
+u32 drbd_send_space(struct drbd_connection *conn);
+void drbd_send_begin(struct drbd_connection *conn);
+void drbd_backlog_send(struct drbd_connection *conn);
+void drbd_backlog_wait(struct drbd_connection *conn);
 int drbd_send_packet(struct drbd_connection *conn, u32 number, int volume,
 		     const union drbd_wire_body *body, const void *tail,
 		     u32 tail_len);
@@ -126,6 +132,7 @@ int drbd_dispatch_data_packet(struct drbd_connection *conn,
 			      struct drbd_packet *p);
 int drbd_bad_packet(struct drbd_connection *conn,
 		    const struct drbd_wire_error *err);
+void drbd_outdate_on_leave(struct drbd_connection *conn, int c);
 void drbd_conn_lost(struct drbd_connection *conn, enum drbd_cstate why);
 void drbd_ping_work(struct work_struct *work);
 void drbd_twopc_ping_work(struct work_struct *work);

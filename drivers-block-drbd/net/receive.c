@@ -19,13 +19,20 @@ const struct drbd_net_ops *drbd_net_ops __ro_after_init;
 /*
  * With fencing or quorum, a Primary assumes that its peer is Outdated after a
  * graceful disconnect, even if the connection fails before the COMMIT arrives.
- * But there will be no COMMIT if this node is still collecting the votes.
+ * But there will be no COMMIT if this node is still collecting the votes. Call
+ * this in each state change that drops the connection without a transaction.
  */
-static void drbd_outdate_on_leave(struct drbd_state_vector *s, int c)
+void drbd_outdate_on_leave(struct drbd_connection *conn, int c)
 {
+	struct drbd_state_vector *s = &conn->res->st.s;
 	const struct drbd_state_conn *sc = &s->conn[c];
 	unsigned int d;
 
+	lockdep_assert_held(&conn->res->st.lock);
+
+	if (!test_bit(DRBD_CONN_PEER_LEAVING, &conn->flags) ||
+	    conn->res->cluster.tp.state == DRBD_TWOPC_PREPARING)
+		return;
 	if (s->old.role == DRBD_ROLE_PRIMARY ||
 	    sc->old.peer_role != DRBD_ROLE_PRIMARY ||
 	    (sc->fencing == DRBD_FENCING_DONT_CARE && !s->quorum_on))
@@ -53,9 +60,7 @@ void drbd_conn_lost(struct drbd_connection *conn, enum drbd_cstate why)
 		drbd_change_cancel(&chg);
 		return;
 	}
-	if (test_bit(DRBD_CONN_PEER_LEAVING, &conn->flags) &&
-	    conn->res->cluster.tp.state != DRBD_TWOPC_PREPARING)
-		drbd_outdate_on_leave(&conn->res->st.s, c);
+	drbd_outdate_on_leave(conn, c);
 	drbd_state_set_cstate(&conn->res->st.s, c, why);
 	drbd_change_end(&chg);
 }
@@ -418,9 +423,15 @@ int drbd_conn_negotiate(struct drbd_connection *conn)
 	drbd_set_recv_timeout(conn, 4);
 	drbd_transport_set_rcvtimeo(conn->transport, DRBD_CONTROL_STREAM,
 				    READ_ONCE(conn->conf.ping_int) * HZ);
-	drbd_transport_start(conn->transport);
 	rv = drbd_unauthenticated_error(conn, drbd_negotiate_features(conn));
-	rv = rv ?: drbd_authenticate(conn);
+	if (rv)
+		return rv;
+	/*
+	 * A ping can overtake the features of the peer. The reply must have the
+	 * header of the agreed version, as 8.4 accepts no other.
+	 */
+	drbd_transport_start(conn->transport);
+	rv = drbd_authenticate(conn);
 	if (rv)
 		return rv;
 	drbd_conn_publish_features(conn);

@@ -4,7 +4,16 @@
  *
  * The wire format is defined in proto/. A packet is built on the stack and
  * passed to the transport in one piece where possible.
+ *
+ * The receiver must not wait for room on the data stream, nor for a lock whose
+ * holder does: the receiver of the peer may be doing the same. So a packet that
+ * cannot be sent at once is copied to a backlog, which acts as an extension of
+ * the socket buffer. Whoever locks the stream next sends the backlog first.
+ * Usually that is the sender thread.
  */
+
+#include <linux/sizes.h>
+#include <linux/slab.h>
 
 #include "../meta/meta.h"
 #include "../state/log.h"
@@ -15,6 +24,19 @@
  * and 32 history UUIDs.
  */
 #define PACKET_SIZE	640
+
+/*
+ * Limit on the packets in the backlog, as a peer can ask for replies without
+ * reading them. A handshake takes five for each volume.
+ */
+#define BACKLOG_BASE		1024
+#define BACKLOG_PER_VOLUME	16
+
+struct drbd_backlog_packet {
+	struct list_head entry;
+	unsigned int len;
+	u8 data[] __counted_by(len);
+};
 
 /* These packets are pushed out at once, even on a corked stream. */
 static bool drbd_packet_is_urgent(u32 number)
@@ -80,6 +102,109 @@ int drbd_send_result(struct drbd_connection *conn, int rv)
 	return rv;
 }
 
+/* Free space in the send buffer of the locked data stream */
+u32 drbd_send_space(struct drbd_connection *conn)
+{
+	struct drbd_transport_stats stats;
+
+	drbd_transport_stats(conn->transport, DRBD_DATA_STREAM, &stats);
+	return stats.send_buffer_size -
+	       min(stats.send_buffer_used, stats.send_buffer_size);
+}
+
+/* Returns false if the caller has to send the packet itself after all. */
+static bool drbd_backlog_add(struct drbd_connection *conn, const u8 *buf,
+			     unsigned int len)
+{
+	struct drbd_states *st = &conn->res->st;
+	struct drbd_outgoing *out = &conn->out;
+	struct drbd_backlog_packet *p;
+
+	p = kmalloc_flex(*p, data, len,
+			 GFP_NOIO | __GFP_NORETRY | __GFP_NOWARN);
+	if (!p)
+		return false;
+	p->len = len;
+	memcpy(p->data, buf, len);
+	guard(spinlock_irq)(&st->lock);
+	if (!out->up || drbd_transport_aborted(conn->transport) ||
+	    out->nr_backlog >= BACKLOG_BASE + BACKLOG_PER_VOLUME * st->s.ndev) {
+		kfree(p);
+		return false;
+	}
+	list_add_tail(&p->entry, &out->backlog);
+	WRITE_ONCE(out->nr_backlog, out->nr_backlog + 1);
+	kthread_queue_work(out->sender, &out->work);
+	return true;
+}
+
+/*
+ * Lock the data stream, and send the backlog. After an error the transport is
+ * aborted, so the remaining packets and those of the caller fail at once.
+ */
+void drbd_send_begin(struct drbd_connection *conn)
+{
+	struct drbd_transport *tr = conn->transport;
+	struct drbd_states *st = &conn->res->st;
+	struct drbd_outgoing *out = &conn->out;
+	struct drbd_backlog_packet *p;
+	int rv;
+
+	drbd_transport_send_begin(tr, DRBD_DATA_STREAM);
+	if (!READ_ONCE(out->nr_backlog))
+		return;
+	spin_lock_irq(&st->lock);
+	while ((p = list_first_entry_or_null(&out->backlog, typeof(*p),
+					     entry))) {
+		spin_unlock_irq(&st->lock);
+		rv = drbd_transport_send_buf(tr, DRBD_DATA_STREAM, p->data,
+					     p->len, 0);
+		if (!drbd_send_result(conn, rv))
+			drbd_transport_hint(tr, DRBD_DATA_STREAM,
+					    DRBD_HINT_PUSH);
+		spin_lock_irq(&st->lock);
+		list_del(&p->entry);
+		WRITE_ONCE(out->nr_backlog, out->nr_backlog - 1);
+		kfree(p);
+	}
+	spin_unlock_irq(&st->lock);
+	wake_up_all(&conn->wait);
+}
+
+/* Send the backlog, or drop it if the transport is closed. */
+void drbd_backlog_send(struct drbd_connection *conn)
+{
+	if (!READ_ONCE(conn->out.nr_backlog))
+		return;
+	drbd_send_begin(conn);
+	drbd_transport_send_end(conn->transport, DRBD_DATA_STREAM);
+}
+
+/*
+ * Closing the connection would drop the backlog, so give the peer some time to
+ * take it. The peer may be waiting here too, and then reads nothing.
+ */
+void drbd_backlog_wait(struct drbd_connection *conn)
+{
+	unsigned int ms = 100 * READ_ONCE(conn->conf.timeout);
+
+	wait_event_idle_timeout(conn->wait, !READ_ONCE(conn->out.nr_backlog),
+				msecs_to_jiffies(ms));
+}
+
+/* Lock the data stream if a packet can be sent without waiting for the peer. */
+static bool drbd_send_try_begin(struct drbd_connection *conn)
+{
+	if (!drbd_transport_send_trylock(conn->transport, DRBD_DATA_STREAM))
+		return false;
+	/* The buffer is charged for its own overhead too. */
+	if (!READ_ONCE(conn->out.nr_backlog) &&
+	    drbd_send_space(conn) >= SZ_2K + PACKET_SIZE)
+		return true;
+	drbd_transport_send_end(conn->transport, DRBD_DATA_STREAM);
+	return false;
+}
+
 static int __drbd_send_packet(struct drbd_connection *conn, u32 number,
 			      int volume, const union drbd_wire_body *body,
 			      const void *tail, u32 tail_len, bool locked)
@@ -105,8 +230,13 @@ static int __drbd_send_packet(struct drbd_connection *conn, u32 number,
 	}
 	stream = packet->stream & DRBD_WIRE_DATA ? DRBD_DATA_STREAM :
 						   DRBD_CONTROL_STREAM;
-	if (!locked)
+	if (stream == DRBD_CONTROL_STREAM) {
 		drbd_transport_send_begin(tr, stream);
+	} else if (!locked && !drbd_send_try_begin(conn)) {
+		if (!tail_len && drbd_backlog_add(conn, buf, len))
+			return 0;
+		drbd_send_begin(conn);
+	}
 	rv = drbd_transport_send_buf(tr, stream, buf, len,
 				     tail_len ? DRBD_SEND_MORE : 0);
 	if (!rv && tail_len)
@@ -139,7 +269,7 @@ int drbd_send_lock(struct drbd_connection *conn)
 		up_read(&conn->transport_sem);
 		return -ENOTCONN;
 	}
-	drbd_transport_send_begin(conn->transport, DRBD_DATA_STREAM);
+	drbd_send_begin(conn);
 	return 0;
 }
 
@@ -173,6 +303,7 @@ int drbd_send_twopc(struct drbd_connection *conn,
 	bool v2 = conn->link.features & DRBD_FF_2PC_V2;
 	u32 number = twopc_packet_numbers[msg->cmd];
 	union drbd_wire_body body = {};
+	int rv;
 
 	if (msg->cmd >= DRBD_TWOPC_YES) {
 		body.reply = (struct drbd_wire_twopc_reply) {
@@ -200,7 +331,11 @@ int drbd_send_twopc(struct drbd_connection *conn,
 		body.twopc.verdict = drbd_wire_twopc_verdict(body.twopc.change);
 	if (msg->cmd == DRBD_TWOPC_PREPARE && msg->resize)
 		number = DRBD_P_TWOPC_PREP_RSZ;
-	return drbd_send_packet(conn, number, msg->volume, &body, NULL, 0);
+	rv = drbd_send_packet(conn, number, msg->volume, &body, NULL, 0);
+	if (msg->cmd == DRBD_TWOPC_COMMIT &&
+	    test_bit(DRBD_CONN_PEER_LEAVING, &conn->flags))
+		drbd_backlog_wait(conn);
+	return rv;
 }
 
 /* Decode a two-phase commit packet. @resize: it commits or aborts a resize. */
@@ -579,7 +714,7 @@ int drbd_send_state(struct drbd_peer_device *pd,
 	return __drbd_send_state(pd, state);
 }
 
-int drbd_send_current_state(struct drbd_peer_device *pd)
+static int __drbd_send_current_state(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
 	struct drbd_wire_state state = {};
@@ -593,6 +728,21 @@ int drbd_send_current_state(struct drbd_peer_device *pd)
 		drbd_state_to_wire(&st->s, d, c, DRBD_OLD, &state);
 	spin_unlock_irq(&st->lock);
 	return c >= 0 && d >= 0 ? __drbd_send_state(pd, state) : 0;
+}
+
+/*
+ * P_STATE must not revert the role that a two-phase COMMIT has conveyed, so
+ * wait for a role change. The actions of a two-phase commit need not wait: no
+ * role change but their own can be in progress.
+ */
+int drbd_send_current_state(struct drbd_peer_device *pd)
+{
+	struct drbd_cluster *cl = &pd->dev->res->cluster;
+
+	if (READ_ONCE(cl->actor) == current)
+		return __drbd_send_current_state(pd);
+	guard(mutex)(&cl->role_mutex);
+	return __drbd_send_current_state(pd);
 }
 
 /* Send our role; for a DRBD 9 peer, as a P_STATE without a volume. */
@@ -612,6 +762,10 @@ int drbd_send_role(struct drbd_connection *conn, enum drbd_node_role role)
 		}
 		return rv;
 	}
+	/* Don't revert the COMMIT of a later role change. */
+	guard(mutex)(&conn->res->cluster.role_mutex);
+	if (READ_ONCE(conn->res->st.s.old.role) != role)
+		return 0;
 	body.state = drbd_wire_state_encode(&state, conn->link.version);
 	return drbd_send_packet(conn, DRBD_P_STATE, DRBD_NO_VOLUME, &body, NULL,
 				0);

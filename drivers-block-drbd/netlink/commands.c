@@ -554,6 +554,12 @@ static int drbd_begin_delete_device(struct drbd_cmd *cmd,
 	scoped_guard(spinlock_irq, &res->st.lock) {
 		if (drbd_req_disk(dev) != DRBD_D_DISKLESS || dev->backing)
 			return DRBD_ERR_MINOR_CONFIGURED;
+		/* 8.4 refuses any Primary, but it can demote one volume. */
+		if (drbd_resource_is_84(res) && dev->openers &&
+		    res->st.s.old.role == DRBD_ROLE_PRIMARY) {
+			drbd_cmd_text(cmd, "volume %d is open", dev->volume);
+			return DRBD_ERR_MINOR_CONFIGURED;
+		}
 		drbd_device_suspend(dev);
 		drbd_peer_writes_forget(dev);
 	}
@@ -802,6 +808,10 @@ static int drbd_adm_outdate(struct drbd_cmd *cmd)
 	 * commands need not wait for the disk, so res->admin is not held.
 	 */
 	drbd_md_sync(cmd->device);
+	guard(spinlock_irq)(&cmd->device->res->st.lock);
+	if (rv >= DRBD_SS_SUCCESS && rv < DRBD_NO_ERROR &&
+	    drbd_req_disk(cmd->device) <= DRBD_D_FAILED)
+		return DRBD_ERR_IO_MD_DISK;
 	return rv;
 }
 
@@ -1053,6 +1063,7 @@ static int drbd_adm_forget_peer(struct drbd_cmd *cmd, u32 peer_node_id)
 {
 	struct drbd_resource *res = cmd->resource;
 	struct drbd_device *dev;
+	struct drbd_change chg;
 	int err = 0;
 
 	CLASS(drbd_admin, admin)(cmd, res);
@@ -1064,6 +1075,11 @@ static int drbd_adm_forget_peer(struct drbd_cmd *cmd, u32 peer_node_id)
 		return DRBD_ERR_NET_CONFIGURED;
 	drbd_for_each_device(res, dev)
 		err = err ?: drbd_volume_forget_peer(dev, peer_node_id, 0);
+	/* With one voter less, there may be quorum. */
+	drbd_change_begin(&chg, &res->st,
+			  DRBD_CHG_HARD | DRBD_CHG_FORCE_RECALC);
+	chg.cause = "forget-peer";
+	drbd_change_end(&chg);
 	if (err == -EINVAL)
 		return DRBD_ERR_INVALID_PEER_NODE_ID;
 	return err ? DRBD_ERR_IO_MD_DISK : DRBD_NO_ERROR;

@@ -2,8 +2,8 @@
 /*
  * 8.4 mode of a resource
  *
- * A resource in 8.4 mode is what DRBD 8.4 knows: two nodes, and no automatic
- * promotion. The mode is chosen when the resource is created.
+ * A resource in 8.4 mode has the limits of DRBD 8.4: two nodes, and no
+ * automatic promotion. The mode is chosen when the resource is created.
  *
  * Neither the configuration nor the metadata nor the protocol of 8.4 has node
  * ids. The driver needs them as array indices, so the two nodes are 0 and 1.
@@ -48,7 +48,8 @@ int drbd_compat84_change_opts(struct drbd_cmd *cmd, struct drbd_resource *res,
 	return DRBD_NO_ERROR;
 }
 
-static u64 drbd_compat84_swap_nodes(u64 nodes)
+/* Exchange the nodes 0 and 1 in a node mask. */
+static u64 swap_mask_nodes(u64 nodes)
 {
 	return (nodes & ~3ULL) | (nodes & 1) << 1 | (nodes & 2) >> 1;
 }
@@ -63,14 +64,14 @@ static void swap_device_nodes(struct drbd_device *dev)
 	swap(dev->partial[0], dev->partial[1]);
 	if (d >= 0)
 		swap(st->s.dev[d].slot_flags[0], st->s.dev[d].slot_flags[1]);
-	dev->crash_owed = drbd_compat84_swap_nodes(dev->crash_owed);
-	dev->orphaned = drbd_compat84_swap_nodes(dev->orphaned);
-	dev->write_failed = drbd_compat84_swap_nodes(dev->write_failed);
-	dev->left_out = drbd_compat84_swap_nodes(dev->left_out);
-	dev->forgotten = drbd_compat84_swap_nodes(dev->forgotten);
-	dev->rivals = drbd_compat84_swap_nodes(dev->rivals);
-	dev->synced = drbd_compat84_swap_nodes(dev->synced);
-	dev->settled = drbd_compat84_swap_nodes(dev->settled);
+	dev->crash_owed = swap_mask_nodes(dev->crash_owed);
+	dev->orphaned = swap_mask_nodes(dev->orphaned);
+	dev->write_failed = swap_mask_nodes(dev->write_failed);
+	dev->left_out = swap_mask_nodes(dev->left_out);
+	dev->forgotten = swap_mask_nodes(dev->forgotten);
+	dev->rivals = swap_mask_nodes(dev->rivals);
+	dev->synced = swap_mask_nodes(dev->synced);
+	dev->settled = swap_mask_nodes(dev->settled);
 }
 
 /* Exchange the ids 0 and 1, unless DRBD 9 metadata has recorded the own id. */

@@ -617,5 +617,8 @@ int drbd_nl_run(struct drbd_nl_request *req)
 	/* Open devices in the caller's mount namespace and device cgroup. */
 	if (req->op == DRBD_NL_ATTACH)
 		return drbd_nl_run_op(&req->cmd, req);
+	/* This does not sleep, and any user may send it. */
+	if (req->op == DRBD_NL_TIMEOUT_TYPE)
+		return drbd_nl_run_op(&req->cmd, req);
 	return drbd_cmd_run(&req->cmd, drbd_nl_run_op, req);
 }

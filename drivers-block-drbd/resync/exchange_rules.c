@@ -175,10 +175,11 @@ static void bm_xfer_encode_plain(struct drbd_bm_xfer *xfer,
 	u64 pos, end;
 	bool set;
 
+	/* The bitmap may have shrunk since the first packet. */
+	memset(body, 0, 8 * count);
 	if (xfer->unit == WIRE_SHIFT) {
 		drbd_bm_extract(bm, slot, 2 * xfer->word, body, 2 * count);
 	} else {
-		memset(body, 0, 8 * count);
 		for (pos = first; pos < last; pos = end) {
 			end = bm_xfer_run_end(xfer, bm, slot, pos, last, &set);
 			if (set)
@@ -394,7 +395,7 @@ static bool peer_behind_source(const struct drbd_uuid_peer *peer,
 }
 
 /* Is @uuid the local current UUID, or an ancestor of it? */
-static bool knows_generation(const struct drbd_uuids *ids, u64 uuid)
+bool drbd_uuid_known(const struct drbd_uuids *ids, u64 uuid)
 {
 	int n;
 
@@ -424,7 +425,7 @@ static u64 slots_to_inherit(const struct drbd_uuids *ids,
 
 		if (drbd_uuid_equal(own, view->bitmap[n]) ||
 		    (!env->csums && drbd_uuid_equal(own, start) &&
-		     !knows_generation(ids, view->bitmap[n])))
+		     !drbd_uuid_known(ids, view->bitmap[n])))
 			mask |= drbd_node_mask(n);
 	}
 	return mask;
@@ -557,7 +558,7 @@ static bool uuids_diverged(const struct drbd_uuids *ids,
 {
 	return !drbd_uuid_unset(ids->current_uuid) &&
 	       !drbd_uuid_unset(view->current_uuid) &&
-	       !knows_generation(ids, view->current_uuid) &&
+	       !drbd_uuid_known(ids, view->current_uuid) &&
 	       !drbd_peer_has_uuid(view, ids->current_uuid);
 }
 
@@ -578,7 +579,7 @@ bool drbd_uuid_peer_forks(const struct drbd_uuids *ids,
 		const struct drbd_peer_uuids *good = env->peer[n].uuids;
 
 		if (!good || env->peer[n].disk != DRBD_D_UP_TO_DATE ||
-		    knows_generation(ids, good->current_uuid) ||
+		    drbd_uuid_known(ids, good->current_uuid) ||
 		    drbd_peer_has_uuid(view, good->current_uuid))
 			continue;
 		if (primary || env->role == DRBD_ROLE_PRIMARY ||
@@ -600,7 +601,7 @@ bool drbd_uuid_report_pending(const struct drbd_uuids *ids,
 	return (env->role == DRBD_ROLE_PRIMARY || !drbd_uuid_stable(env)) &&
 	       !ids->slots[node].uuid &&
 	       !drbd_peer_has_uuid(view, ids->current_uuid) &&
-	       knows_generation(ids, view->current_uuid);
+	       drbd_uuid_known(ids, view->current_uuid);
 }
 
 /*

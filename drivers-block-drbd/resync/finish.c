@@ -81,7 +81,7 @@ drbd_source_report_stale(struct drbd_peer_device *pd)
 /* Are there writes that we still lack, or may lack? */
 static bool drbd_resync_writes_missing(struct drbd_peer_device *pd)
 {
-	return drbd_flush_pending(&pd->dev->res->flush) ||
+	return drbd_flush_pending(&pd->dev->flush) ||
 	       (!pd->resync.progress.failed &&
 		drbd_volume_out_of_sync(pd->dev, pd->conn->node_id));
 }
@@ -530,6 +530,7 @@ bool drbd_resync_peer_reports_end(struct drbd_peer_device *pd, u8 before,
 	if (drbd_verify_peer_ended(pd, before, state))
 		return true;
 	if (drbd_conn_is_84(pd->conn)) {
+		/* Unless this fails, the state still has to be applied. */
 		*err = drbd_resync_reported_84(pd);
 		return *err;
 	}
@@ -564,37 +565,54 @@ bool drbd_resync_peer_reports_end(struct drbd_peer_device *pd, u8 before,
  * missed. It asks each Primary to flush its peer acks, and waits until every
  * peer concerned has confirmed that it has passed on the resulting
  * P_OUT_OF_SYNC.
+ *
+ * The packets cover the whole resource. Each volume waits separately, though,
+ * as a peer that no longer matters for one may still be the source of another.
  */
 
 /* Mask of the peers to which Primary @e->node_id sends no P_FLUSH_FORWARD */
-static u64 drbd_flush_unreachable_peers(struct drbd_resource *res,
+static u64 drbd_flush_unreachable_peers(struct drbd_device *dev,
 					const struct drbd_effect *e)
 {
-	struct drbd_device *dev = xa_load(&res->devices, e->volume);
 	struct drbd_uuid_env env;
 
-	if (!dev)
-		return 0;
 	drbd_volume_uuid_env(dev, &env);
 	return drbd_uuid_unreached_peers(&env, e->node_id);
 }
 
+static void drbd_flush_node_lost(struct drbd_resource *res, int node)
+{
+	struct drbd_device *dev;
+	unsigned long v;
+
+	xa_for_each(&res->devices, v, dev)
+		drbd_flush_lost(&dev->flush, node, true);
+}
+
 void drbd_flush_effect(struct drbd_resource *res, const struct drbd_effect *e)
 {
+	struct drbd_device *dev = NULL;
+
 	lockdep_assert_held(&res->st.lock);
+
+	if (e->volume != DRBD_NO_VOLUME)
+		dev = xa_load(&res->devices, e->volume);
+	else if (e->kind == DRBD_DO_CANCEL_FLUSH_WAIT)
+		drbd_flush_node_lost(res, e->node_id);
+	if (!dev)
+		return;
 
 	switch (e->kind) {
 	case DRBD_DO_FLUSH_ROUND:
 		/* An answer to this round also covers earlier ones. */
-		res->flush.sequence++;
+		dev->flush.sequence = ++res->flush_sequence;
 		break;
 	case DRBD_DO_EXPECT_FLUSH:
-		res->flush.pending[e->node_id] |=
-			e->arg & ~drbd_flush_unreachable_peers(res, e);
+		dev->flush.pending[e->node_id] |=
+			e->arg & ~drbd_flush_unreachable_peers(dev, e);
 		break;
 	case DRBD_DO_CANCEL_FLUSH_WAIT:
-		drbd_flush_lost(&res->flush, e->node_id,
-				e->volume == DRBD_NO_VOLUME);
+		drbd_flush_lost(&dev->flush, e->node_id, false);
 		break;
 	default:
 		break;
@@ -626,10 +644,11 @@ bool drbd_flush_peer_reached(struct drbd_peer_device *pd,
 		    env->peer[n].proto < DRBD_PROTO_FLUSH ||
 		    !(drbd_uuid_unreached_peers(env, n) & node))
 			continue;
-		res->flush.pending[n] |= node;
+		pd->dev->flush.pending[n] |= node;
 		again = true;
 	}
-	res->flush.sequence += again;
+	if (again)
+		pd->dev->flush.sequence = ++res->flush_sequence;
 	return again;
 }
 
@@ -651,7 +670,19 @@ void drbd_flush_source_lost_primary(struct drbd_peer_device *pd, int primary)
 	    ~drbd_io_state(pd->dev)->stale & ~node)
 		return;
 	other->uuids.node_mask |= node;
-	res->flush.pending[primary] &= ~node;
+	pd->dev->flush.pending[primary] &= ~node;
+}
+
+static bool drbd_flush_awaited(struct drbd_resource *res, int primary)
+{
+	struct drbd_device *dev;
+	unsigned long v;
+
+	xa_for_each(&res->devices, v, dev) {
+		if (dev->flush.pending[primary])
+			return true;
+	}
+	return false;
 }
 
 /* Send P_FLUSH_REQUESTS for a new round. */
@@ -668,8 +699,8 @@ void drbd_flush_send(struct drbd_resource *res)
 		ask = c >= 0 && conn->out.up &&
 		      conn->link.version >= DRBD_PROTO_FLUSH &&
 		      res->st.s.conn[c].old.cstate == DRBD_C_CONNECTED &&
-		      res->flush.pending[conn->node_id];
-		body.flush.flush_sequence = res->flush.sequence;
+		      drbd_flush_awaited(res, conn->node_id);
+		body.flush.flush_sequence = res->flush_sequence;
 		spin_unlock_irq(&res->st.lock);
 		if (ask)
 			drbd_send_packet(conn, DRBD_P_FLUSH_REQUESTS,
@@ -683,6 +714,8 @@ int drbd_got_flush_packet(struct drbd_connection *conn,
 {
 	const struct drbd_wire_flush *flush = &p->body.flush;
 	struct drbd_resource *res = conn->res;
+	struct drbd_connection *other;
+	struct drbd_device *dev;
 	unsigned long c, v;
 
 	guard(spinlock_irq)(&res->st.lock);
@@ -690,14 +723,17 @@ int drbd_got_flush_packet(struct drbd_connection *conn,
 		drbd_flush_got_request(conn, flush->flush_sequence);
 		return 0;
 	}
-	drbd_flush_ack(&res->flush, flush->flush_sequence, flush->node_id,
-		       conn->node_id);
-	if (drbd_flush_pending(&res->flush))
-		return 0;
 	guard(rcu)();
-	xa_for_each(&res->connections, c, conn) {
-		xa_for_each(&conn->peer_devices, v, pd)
-			drbd_rs_schedule_if_idle(pd);
+	xa_for_each(&res->devices, v, dev) {
+		drbd_flush_ack(&dev->flush, flush->flush_sequence,
+			       flush->node_id, conn->node_id);
+		if (drbd_flush_pending(&dev->flush))
+			continue;
+		xa_for_each(&res->connections, c, other) {
+			pd = xa_load(&other->peer_devices, v);
+			if (pd)
+				drbd_rs_schedule_if_idle(pd);
+		}
 	}
 	return 0;
 }
@@ -708,7 +744,7 @@ void drbd_flush_down(struct drbd_connection *conn)
 
 	lockdep_assert_held(&conn->res->st.lock);
 
-	drbd_flush_lost(&res->flush, conn->node_id, true);
+	drbd_flush_node_lost(res, conn->node_id);
 	drbd_flush_peer_lost(&res->flush_rounds, conn->node_id);
 	conn->flush.ack.due = 0;
 	conn->flush.forward.due = 0;

@@ -18,6 +18,7 @@
  */
 
 #include <linux/bitops.h>
+#include <linux/bsearch.h>
 #include <linux/bits.h>
 #include <linux/errno.h>
 #include <linux/limits.h>
@@ -336,18 +337,24 @@ bool drbd_resync_next_range(struct drbd_resync_scan *scan,
  * which bounds the passes by the number of devices.
  */
 
+static int resync_cmp_minor(const void *minor, const void *entry)
+{
+	const struct drbd_order_device *device = entry;
+
+	return *(const s32 *)minor - device->minor;
+}
+
 /* Index of @minor if it has a disk; otherwise @nr, which ends a chain */
 static u32 resync_find_minor(const struct drbd_order_device *devices, u32 nr,
 			     s32 minor)
 {
-	u32 i;
+	const struct drbd_order_device *device;
 
-	if (minor == DRBD_NO_MINOR)
+	if (minor == DRBD_NO_MINOR || !nr)
 		return nr;
-	for (i = 0; i < nr; i++)
-		if (devices[i].minor == minor && devices[i].has_disk)
-			break;
-	return i;
+	device = bsearch(&minor, devices, nr, sizeof(*devices),
+			 resync_cmp_minor);
+	return device && device->has_disk ? device - devices : nr;
 }
 
 /* May @minor resync after @after? Returns -ELOOP for a dependency cycle. */

@@ -101,7 +101,7 @@ struct drbd_order_peer {
 	s8 node_id;
 };
 
-/* A device in the table */
+/* A device in the table, which is sorted by @minor */
 struct drbd_order_device {
 	s32 minor;
 	s32 after; /* option resync-after, a minor number or DRBD_NO_MINOR */

@@ -105,13 +105,16 @@ u64 drbd_resync_bits_left(struct drbd_peer_device *pd)
 	return drbd_progress_left(&pd->resync.progress, bits);
 }
 
-/* Write out the bitmap, if there still is a disk. */
-void drbd_resync_write_bitmap(struct drbd_device *dev)
+/* Write out the bitmap. Returns false if the disk is gone or has failed. */
+bool drbd_resync_write_bitmap(struct drbd_device *dev)
 {
+	bool ok;
+
 	if (!drbd_get_ldev(dev))
-		return;
-	drbd_bitmap_write(dev);
+		return false;
+	ok = drbd_bitmap_write(dev);
 	drbd_put_ldev(dev);
+	return ok;
 }
 
 static void drbd_source_send_bitmap(struct drbd_peer_device *pd)
@@ -301,6 +304,8 @@ void drbd_resync_init(struct drbd_peer_device *pd)
 	INIT_LIST_HEAD(&pd->resync.sources);
 	INIT_LIST_HEAD(&pd->resync.delayed);
 	INIT_LIST_HEAD(&pd->resync.starved);
+	INIT_LIST_HEAD(&pd->resync.unsaved);
+	INIT_LIST_HEAD(&pd->resync.discards);
 	INIT_LIST_HEAD(&pd->resync.verify.requests);
 	INIT_LIST_HEAD(&pd->resync.verify.stale);
 }
@@ -312,6 +317,7 @@ static void drbd_resync_cancel_requests(struct drbd_peer_device *pd)
 	struct drbd_rs *rs;
 	LIST_HEAD(todo);
 
+	r->open_nr = 0;
 	list_splice_init(&r->targets, &todo);
 	while ((rs = list_first_entry_or_null(&todo, struct drbd_rs, entry))) {
 		list_move_tail(&rs->entry, &r->targets);

@@ -59,7 +59,7 @@ void drbd_resync_queue_task(struct drbd_peer_device *pd, u32 todo);
 u64 drbd_resync_now_ms(void);
 enum drbd_repl drbd_resync_repl(struct drbd_peer_device *pd);
 u64 drbd_resync_bits_left(struct drbd_peer_device *pd);
-void drbd_resync_write_bitmap(struct drbd_device *dev);
+bool drbd_resync_write_bitmap(struct drbd_device *dev);
 void drbd_resync_fill_stats(struct drbd_peer_device *pd,
 			    struct drbd_peer_device_state *to);
 int drbd_got_enable_replication(struct drbd_connection *conn,
@@ -132,7 +132,8 @@ void drbd_resync_poll_84(struct drbd_peer_device *pd);
  * @parked: entry in &drbd_resource.parked while waiting for a dagtag, or in
  *   &drbd_resync.delayed while throttled; else empty
  * @parked_until: when to give up waiting for the dagtag, in jiffies
- * @starved: entry in &drbd_resync.starved while waiting for max-buffers
+ * @starved: entry in &drbd_resync.starved while waiting for max-buffers, or in
+ *   another list of &drbd_resync while waiting to be written
  * @pages: its share of &drbd_resync.pages
  * @unwritten: its share of &drbd_resync.unwritten
  * @iv: its interval, which also holds the sectors and the block_id
@@ -202,7 +203,9 @@ struct drbd_rs {
 /* resync_io.c */
 int drbd_rs_pool_init(void);
 void drbd_rs_pool_exit(void);
-struct drbd_rs *drbd_rs_alloc(gfp_t gfp);
+struct drbd_rs *drbd_rs_alloc(void);
+struct drbd_rs *drbd_rs_alloc_or_cancel(struct drbd_peer_device *pd,
+					const struct drbd_wire_block *b);
 void drbd_rs_free_unused(struct drbd_rs *rs);
 void drbd_rs_add(struct drbd_rs *rs, struct drbd_peer_device *pd,
 		 enum drbd_interval_kind kind, u64 sector, u32 bytes, u64 id);

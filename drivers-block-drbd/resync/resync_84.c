@@ -13,10 +13,10 @@
 
 #include "../io/io.h"
 #include "../meta/meta.h"
-#include "../meta/superblock_rules.h"
 #include "../meta/uuid_rules.h"
 #include "../net/net.h"
 #include "../proto/packet_table.h"
+#include "../state/flag_rules.h"
 #include "../state/log.h"
 #include "rate_rules.h"
 #include "resync.h"
@@ -38,7 +38,7 @@ void drbd_sync_uuid_create(struct drbd_peer_device *pd)
 		drbd_uuid_start_source_84(&dev->uuids, pd->conn->node_id,
 					  dev->res->dagtag.now,
 					  get_random_u64());
-		/* Tells after a crash that the peer may have either UUID. */
+		/* The state change sets this too, but is written out later. */
 		dev->uuids.slots[pd->conn->node_id].flags |=
 			DRBD_MDF_PEER_OUTDATED;
 		dev->md_dirty = true;
@@ -73,7 +73,10 @@ int drbd_sync_uuid_send(struct drbd_connection *conn, int volume)
 
 	if (!pd)
 		return 0;
-	/* After a P_STATE that ends the resync, it would block the peer. */
+	/*
+	 * The packet must not follow a P_STATE that ends the resync: the
+	 * receiver of an 8.4 peer would wait for WFSyncUUID forever.
+	 */
 	mutex_lock(&pd->state_mutex);
 	spin_lock_irq(&conn->res->st.lock);
 	body.uuids.current_uuid = pd->dev->uuids.slots[conn->node_id].uuid;
@@ -113,7 +116,7 @@ void drbd_sync_uuid_await(struct drbd_peer_device *pd)
 }
 
 /* Is the resync work about to enter WFSyncUUID? */
-static bool drbd_sync_uuid_early(struct drbd_peer_device *pd)
+static bool drbd_sync_uuid_too_early(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
 	const struct drbd_resync *r = &pd->resync;
@@ -146,9 +149,10 @@ static noinline_for_stack int drbd_sync_uuid_adopt(struct drbd_peer_device *pd,
 	if (env.peer[node].repl != DRBD_R_WF_SYNC_UUID &&
 	    env.peer[node].repl != DRBD_R_BEHIND)
 		return -EPROTO;
-	/* Former peers keep the generation that this disk has so far. */
+	/* Record the old current UUID for nodes that were peers earlier. */
 	drbd_uuid_save_in_slots(&dev->uuids, &env, 0, dev->res->dagtag.now,
 				get_random_u64());
+	/* The sync UUID is temporary, so it does not become the exposed one. */
 	exposed = dev->uuids.exposed;
 	drbd_uuid_got_sync_uuid(&dev->uuids, &env, node, uuid);
 	dev->uuids.exposed = exposed;
@@ -174,7 +178,8 @@ int drbd_got_sync_uuid(struct drbd_connection *conn,
 				     !drbd_twopc_in_progress(res) ||
 				     drbd_peer_repl(pd) != DRBD_R_ESTABLISHED))
 		return -EINTR;
-	if (wait_event_interruptible(res->st.wait, !drbd_sync_uuid_early(pd)))
+	if (wait_event_interruptible(res->st.wait,
+				     !drbd_sync_uuid_too_early(pd)))
 		return -EINTR;
 	if (!drbd_get_ldev(pd->dev))
 		return 0;
@@ -220,6 +225,7 @@ int drbd_resync_reported_84(struct drbd_peer_device *pd)
 	}
 	if (failed ? left <= failed : !left && up_to_date)
 		return drbd_resync_finish_source(pd);
+	/* Nothing was resynced yet, so the report is older than the resync. */
 	if (left >= total)
 		return 0;
 	drbd_warn(pd,

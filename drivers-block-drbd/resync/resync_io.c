@@ -8,6 +8,7 @@
  */
 
 #include <linux/blkdev.h>
+#include <linux/delay.h>
 #include <linux/mempool.h>
 #include <linux/sizes.h>
 #include <linux/slab.h>
@@ -33,22 +34,28 @@
 #define EXTRA_REQUESTS	(2 * SZ_128M / SZ_4K)
 
 static struct workqueue_struct *rs_wq;
+/* For the steps that wait for pages, which work on rs_wq has to free */
+static struct workqueue_struct *rs_read_wq;
 static struct kmem_cache *rs_cache;
 static mempool_t *rs_pool;
 
 int drbd_rs_pool_init(void)
 {
 	rs_wq = alloc_workqueue("drbd_resync_io", WQ_UNBOUND | WQ_MEM_RECLAIM, 0);
+	rs_read_wq = alloc_workqueue("drbd_resync_read",
+				     WQ_UNBOUND | WQ_MEM_RECLAIM, 0);
 	rs_cache = KMEM_CACHE(drbd_rs, 0);
 	if (rs_cache)
 		rs_pool = mempool_create_slab_pool(POOL_MIN, rs_cache);
-	return rs_wq && rs_pool ? 0 : -ENOMEM;
+	return rs_wq && rs_read_wq && rs_pool ? 0 : -ENOMEM;
 }
 
 void drbd_rs_pool_exit(void)
 {
 	mempool_destroy(rs_pool);
 	kmem_cache_destroy(rs_cache);
+	if (rs_read_wq)
+		destroy_workqueue(rs_read_wq);
 	if (rs_wq)
 		destroy_workqueue(rs_wq);
 }
@@ -60,10 +67,15 @@ static void drbd_rs_work_fn(struct work_struct *work)
 	rs->run(rs);
 }
 
-/* Fails only if @gfp cannot block. */
-struct drbd_rs *drbd_rs_alloc(gfp_t gfp)
+/*
+ * Nobody may wait for the reserve. It takes the receiver and the resync work to
+ * end the requests that hold it.
+ */
+struct drbd_rs *drbd_rs_alloc(void)
 {
-	struct drbd_rs *rs = mempool_alloc(rs_pool, gfp);
+	const gfp_t gfp = GFP_NOIO | __GFP_NORETRY | __GFP_NOWARN;
+	struct drbd_rs *rs = kmem_cache_alloc(rs_cache, gfp) ?:
+			     mempool_alloc(rs_pool, GFP_NOWAIT);
 
 	if (!rs)
 		return NULL;
@@ -72,6 +84,29 @@ struct drbd_rs *drbd_rs_alloc(gfp_t gfp)
 	INIT_LIST_HEAD(&rs->group);
 	INIT_LIST_HEAD(&rs->job.entry);
 	INIT_WORK(&rs->work, drbd_rs_work_fn);
+	return rs;
+}
+
+/*
+ * Allocate a request for the peer's packet @b, or cancel that and return NULL.
+ * An 8.4 peer would not ask again, so keep trying while it is connected.
+ */
+struct drbd_rs *drbd_rs_alloc_or_cancel(struct drbd_peer_device *pd,
+					const struct drbd_wire_block *b)
+{
+	struct drbd_connection *conn = pd->conn;
+	u64 id = drbd_wire_resync_id(conn->link.version, b->block_id);
+	struct drbd_rs *rs;
+
+	while (!(rs = drbd_rs_alloc()) && drbd_conn_is_84(conn)) {
+		if (drbd_conn_cstate(conn) < DRBD_C_CONNECTING)
+			return NULL;
+		/* There is no notification for free memory, so poll. */
+		msleep(DRBD_RESYNC_TICK_MS);
+	}
+	if (!rs)
+		drbd_send_neg_ack(pd, DRBD_P_RS_CANCEL, b->sector, id,
+				  b->blksize);
 	return rs;
 }
 
@@ -192,15 +227,15 @@ static void drbd_rs_grant_pages(struct drbd_peer_device *pd)
 		list_del(&rs->starved);
 		rs->pages = DIV_ROUND_UP(rs->bytes, PAGE_SIZE);
 		r->pages += rs->pages;
-		queue_work(rs_wq, &rs->work);
+		queue_work(rs_read_wq, &rs->work);
 	}
 }
 
 /*
  * Like drbd_rs_work(), but only once max-buffers allows @run to allocate the
  * pages. The request waits rather than the receiver, as two receivers waiting
- * for each other's senders would deadlock. Pages are freed by the disk and the
- * sender, without the receiver's help.
+ * for each other's senders would deadlock. Pages are freed by the disk, the
+ * sender and drbd_rs_work(), without the receiver's help.
  */
 void drbd_rs_get_pages(struct drbd_rs *rs, void (*run)(struct drbd_rs *rs))
 {

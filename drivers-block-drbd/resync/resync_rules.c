@@ -259,6 +259,12 @@ static int rs_source_read_done(struct drbd_rs_request *req, bool ok,
 		return rs_req_finish(req, DRBD_RS_SEND_CANCEL);
 	if (!ok)
 		return rs_req_finish(req, DRBD_RS_SEND_NEG | DRBD_RS_FAILED);
+	/*
+	 * We have become a sync target while the request waited. Newer data for
+	 * this block may be on its way, and the ack would clear its bit.
+	 */
+	if (source->disk < DRBD_D_OUTDATED)
+		return rs_req_finish(req, DRBD_RS_SEND_CANCEL);
 	if (source->digest_equal)
 		return rs_req_finish(req, DRBD_RS_CLEAR | DRBD_RS_SAME |
 				     DRBD_RS_SEND_SAME);
@@ -486,7 +492,9 @@ void drbd_resync_finish(const struct drbd_resync_finish_input *in,
 	if (in->failed) {
 		/* Failed blocks leave the target Inconsistent at best. */
 		result->disk = in->target ? DRBD_D_INCONSISTENT : in->disk;
-		if (!in->target && in->peer_disk > DRBD_D_INCONSISTENT)
+		/* A DRBD 9 target may have got them from another source. */
+		if (!in->target && in->peer_disk > DRBD_D_INCONSISTENT &&
+		    in->protocol <= DRBD_PROTO_84_MAX)
 			result->peer_disk = DRBD_D_INCONSISTENT;
 	} else if (in->target) {
 		resync_finish_target(in, result);

@@ -336,7 +336,9 @@ int drbd_rs_got_request(struct drbd_connection *conn,
 
 	if (drbd_check_packet_range(pd, p, b->sector, b->blksize))
 		return -EPROTO;
-	rs = drbd_rs_alloc(GFP_NOIO);
+	rs = drbd_rs_alloc_or_cancel(pd, b);
+	if (!rs)
+		return 0;
 	spin_lock_irq(&res->st.lock);
 	drbd_rs_add(rs, pd, DRBD_INTERVAL_RESYNC_READ, b->sector, b->blksize,
 		    b->block_id);

@@ -43,32 +43,6 @@ static unsigned int drbd_bitmap_header_size(struct drbd_connection *conn)
 	return conn->link.version >= 100 ? 16 : 8;
 }
 
-/* Finish setting all bits for a full sync, if that was interrupted. */
-static void drbd_bitmap_complete_fill(struct drbd_peer_device *pd, int slot)
-{
-	struct drbd_device *dev = pd->dev;
-	struct drbd_states *st = &dev->res->st;
-	int node = pd->conn->node_id;
-	bool due;
-	int d;
-
-	spin_lock_irq(&st->lock);
-	due = dev->uuids.slots[node].flags & DRBD_MDF_PEER_FULL_SYNC;
-	spin_unlock_irq(&st->lock);
-	if (!due)
-		return;
-	drbd_bm_slot_fill(dev, slot, true);
-	drbd_bitmap_write(dev);
-	spin_lock_irq(&st->lock);
-	d = drbd_states_dev(st, dev->volume);
-	dev->uuids.slots[node].flags &= ~DRBD_MDF_PEER_FULL_SYNC;
-	if (d >= 0)
-		st->s.dev[d].slot_flags[node] &= ~DRBD_MDF_PEER_FULL_SYNC;
-	dev->md_dirty = true;
-	spin_unlock_irq(&st->lock);
-	drbd_md_sync(dev);
-}
-
 static int drbd_bitmap_send_packet(struct drbd_peer_device *pd,
 				   enum drbd_bm_packet packet, const u8 *buf,
 				   unsigned int size)
@@ -98,7 +72,10 @@ static int drbd_bitmap_send_packets(struct drbd_peer_device *pd,
 	if (rv)
 		return rv;
 	while (!rv) {
+		/* A resize must not wait for the peer to receive. */
+		down_read(&pd->dev->bm_size);
 		packet = drbd_bm_tx_next(tx, &pd->dev->bm, slot, buf, &size);
+		up_read(&pd->dev->bm_size);
 		if (packet == DRBD_BM_SEND_NOTHING)
 			break;
 		rv = drbd_bitmap_send_packet(pd, packet, buf, size);
@@ -133,13 +110,13 @@ static void drbd_bitmap_send_slot(struct drbd_peer_device *pd, int slot)
 				 peer_shift);
 	drbd_bm_tx_start(&tx, &dev->bm.layout, drbd_bitmap_header_size(conn),
 			 mode, peer_shift);
+	up_read(&dev->bm_size);
 	tx.find = drbd_bm_slot_find;
 	scoped_guard(spinlock_irq, &dev->bm_lock)
 		dev->bm_sending |= BIT(slot);
 	rv = drbd_bitmap_send_packets(pd, &tx, slot, buf);
 	scoped_guard(spinlock_irq, &dev->bm_lock)
 		dev->bm_sending &= ~BIT(slot);
-	up_read(&dev->bm_size);
 	kfree(buf);
 	if (rv)
 		return;
@@ -168,10 +145,8 @@ void drbd_bitmap_send(struct drbd_peer_device *pd)
 	if (!drbd_get_ldev(dev))
 		return;
 	slot = READ_ONCE(dev->uuids.slots[pd->conn->node_id].bitmap_index);
-	if (slot >= 0) {
-		drbd_bitmap_complete_fill(pd, slot);
+	if (slot >= 0)
 		drbd_bitmap_send_slot(pd, slot);
-	}
 	drbd_put_ldev(dev);
 }
 
@@ -207,6 +182,7 @@ static int drbd_bitmap_merge_packet(struct drbd_peer_device *pd,
 		WRITE_ONCE(r->rx_open, true);
 	}
 	if (p->kind->number == DRBD_P_BITMAP) {
+		guard(rwsem_read)(&pd->dev->bm_size);
 		guard(spinlock_irq)(&pd->dev->bm_lock);
 		rv = drbd_bm_rx_plain(&r->rx, &pd->dev->bm, slot, p->tail,
 				      p->tail_len, &fault);
@@ -1002,14 +978,16 @@ bool drbd_resync_admitted(struct drbd_device *dev)
 int drbd_resync_after_begin(struct drbd_device *dev, s32 after)
 {
 	struct drbd_order_table t;
-	int err;
+	int err = 0;
 
 	mutex_lock(&resync_order_mutex);
-	if (after != DRBD_NO_MINOR)
+	if (after != DRBD_NO_MINOR) {
 		WRITE_ONCE(resync_order_used, true);
-	drbd_resync_order_snapshot(&t);
-	err = drbd_resync_after_check(t.devices, t.nr, dev->minor, after);
-	drbd_resync_order_free(&t);
+		drbd_resync_order_snapshot(&t);
+		err = drbd_resync_after_check(t.devices, t.nr, dev->minor,
+					      after);
+		drbd_resync_order_free(&t);
+	}
 	if (err) {
 		mutex_unlock(&resync_order_mutex);
 		return err == -ELOOP ? DRBD_ERR_RESYNC_AFTER_CYCLE :

@@ -185,12 +185,55 @@ static void drbd_rs_target_write_endio(struct bio *bio)
 
 static void drbd_rs_submit_write(struct drbd_rs *rs)
 {
-	blk_opf_t opf = REQ_OP_WRITE;
-
-	if (drbd_oos_unsaved(rs->pd->dev))
-		opf |= REQ_FUA;
-	if (!drbd_rs_submit(rs, opf, drbd_rs_target_write_endio))
+	if (!drbd_rs_submit(rs, REQ_OP_WRITE, drbd_rs_target_write_endio))
 		drbd_rs_target_write_complete(rs, false);
+}
+
+static void drbd_rs_fail_write(struct drbd_rs *rs)
+{
+	drbd_rs_target_write_complete(rs, false);
+}
+
+/*
+ * Write the bitmap once for all requests in &drbd_resync.unsaved, of which
+ * @first is the first, and let them go on. Those that arrive meanwhile share
+ * the next bitmap write.
+ */
+static void drbd_rs_save_bits_work(struct drbd_rs *first)
+{
+	struct list_head *unsaved = &first->pd->resync.unsaved;
+	struct drbd_device *dev = first->pd->dev;
+	struct drbd_rs *rs, *last;
+	bool ok;
+
+	scoped_guard(spinlock_irq, &dev->res->st.lock)
+		last = list_last_entry(unsaved, struct drbd_rs, starved);
+	ok = drbd_resync_write_bitmap(dev);
+
+	guard(spinlock_irq)(&dev->res->st.lock);
+	do {
+		rs = list_first_entry(unsaved, struct drbd_rs, starved);
+		list_del(&rs->starved);
+		drbd_rs_work(rs,
+			     ok ? drbd_rs_submit_write : drbd_rs_fail_write);
+	} while (rs != last);
+	rs = list_first_entry_or_null(unsaved, struct drbd_rs, starved);
+	if (rs)
+		drbd_rs_work(rs, drbd_rs_save_bits_work);
+	drbd_rs_put(first);
+}
+
+static void drbd_rs_queue_write(struct drbd_rs *rs)
+{
+	struct list_head *unsaved = &rs->pd->resync.unsaved;
+
+	if (!drbd_oos_unsaved(rs->pd->dev)) {
+		drbd_rs_work(rs, drbd_rs_submit_write);
+		return;
+	}
+	if (list_empty(unsaved))
+		drbd_rs_work(rs, drbd_rs_save_bits_work);
+	list_add_tail(&rs->starved, unsaved);
 }
 
 static void drbd_rs_target_write(struct drbd_rs *rs)
@@ -202,7 +245,7 @@ static void drbd_rs_target_write(struct drbd_rs *rs)
 		if (!rs->pd->resync.held++)
 			rs->pd->resync.held_since = jiffies;
 	} else {
-		drbd_rs_work(rs, drbd_rs_submit_write);
+		drbd_rs_queue_write(rs);
 	}
 	drbd_rs_merge(rs->pd);
 }
@@ -349,6 +392,9 @@ static void drbd_rs_target_update_bitmap(struct drbd_rs *rs, int actions)
 	if (actions & DRBD_RS_SET_ALL)
 		drbd_oos_update(dev, GENMASK(dev->bm.layout.slots - 1, 0), 0,
 				rs->iv.first, rs->bytes);
+	/* Without DRBD_MDF_PEER_CONNECTED, these bits must precede the data. */
+	if (actions & DRBD_RS_SET_ALL && drbd_pd_repl(pd) == DRBD_R_OFF)
+		atomic_inc_return_release(&dev->bits_set);
 	if (actions & DRBD_RS_SET)
 		drbd_oos_update_peer(dev, node, rs->iv.first, rs->bytes, true);
 	if (actions & DRBD_RS_CLEAR)
@@ -434,6 +480,7 @@ void drbd_rs_cancel_waiting(struct drbd_peer_device *pd)
 
 	lockdep_assert_held(&pd->dev->res->st.lock);
 
+	pd->resync.open_nr = 0;
 	list_splice_init(&pd->resync.targets, &todo);
 	while ((rs = list_first_entry_or_null(&todo, struct drbd_rs, entry))) {
 		list_move_tail(&rs->entry, &pd->resync.targets);
@@ -652,7 +699,7 @@ static bool drbd_resync_pass_continue(struct drbd_peer_device *pd, bool ahead)
 
 	spin_lock_irq(&res->st.lock);
 	weight = drbd_volume_out_of_sync(pd->dev, pd->conn->node_id);
-	if (ahead || r->outstanding || drbd_flush_pending(&res->flush)) {
+	if (ahead || r->outstanding || drbd_flush_pending(&pd->dev->flush)) {
 		spin_unlock_irq(&res->st.lock);
 		return true;
 	}
@@ -685,7 +732,7 @@ static bool drbd_rs_make_request(struct drbd_peer_device *pd,
 {
 	struct drbd_resource *res = pd->dev->res;
 	struct drbd_resync *r = &pd->resync;
-	struct drbd_rs *rs = drbd_rs_alloc(GFP_NOWAIT | __GFP_NOWARN);
+	struct drbd_rs *rs = drbd_rs_alloc();
 	bool ok;
 
 	if (!rs) {
@@ -895,6 +942,26 @@ void drbd_resync_target_tick(struct drbd_peer_device *pd)
 #define HOLD_CHUNKS	HZ
 #define HOLD_ALL	(5 * HZ)
 
+/*
+ * Each discard occupies a worker until it completes. Without a limit, one hung
+ * disk could take all those that the resyncs of all resources share.
+ */
+#define MAX_DISCARDS	16
+
+static void drbd_rs_discard_work(struct drbd_rs *first);
+
+static void drbd_rs_start_discards(struct drbd_resync *r)
+{
+	struct drbd_rs *rs;
+
+	while (r->discarding < MAX_DISCARDS && !list_empty(&r->discards)) {
+		rs = list_first_entry(&r->discards, struct drbd_rs, starved);
+		list_del(&rs->starved);
+		r->discarding++;
+		drbd_rs_work(rs, drbd_rs_discard_work);
+	}
+}
+
 /* Complete all requests of a merged discard. Drops the reference to @first. */
 static void drbd_rs_group_written(struct drbd_rs *first, bool ok)
 {
@@ -910,6 +977,8 @@ static void drbd_rs_group_written(struct drbd_rs *first, bool ok)
 		list_del_init(&rs->group);
 		drbd_target_event(rs, event);
 	}
+	first->pd->resync.discarding--;
+	drbd_rs_start_discards(&first->pd->resync);
 	drbd_rs_put(first);
 	spin_unlock_irq(&st->lock);
 }
@@ -945,18 +1014,14 @@ static void drbd_rs_discard_work(struct drbd_rs *first)
 
 	list_for_each_entry(rs, &first->group, group)
 		bytes += rs->bytes;
-	if (!drbd_get_ldev(dev)) {
+	if ((drbd_oos_unsaved(dev) && !drbd_resync_write_bitmap(dev)) ||
+	    !drbd_get_ldev(dev)) {
 		drbd_rs_group_fail(first);
 		return;
 	}
 	if (drbd_tracked_io_begin(dev->backing, &io, drbd_rs_group_fail,
 				  first)) {
 		ok = !drbd_rs_discard_range(dev, sector, bytes);
-		if (ok && drbd_oos_unsaved(dev) &&
-		    drbd_data_flush(dev->backing)) {
-			drbd_handle_resync_flush_error(dev);
-			ok = false;
-		}
 		if (drbd_tracked_io_end(dev->backing, &io))
 			drbd_rs_group_written(first, ok);
 		if (!ok)
@@ -981,7 +1046,8 @@ static void drbd_rs_discard_submit(struct drbd_resync *r, struct drbd_rs *first,
 			list_add_tail(&rs->group, &first->group);
 	}
 	r->held_since = jiffies;
-	drbd_rs_work(first, drbd_rs_discard_work);
+	list_add_tail(&first->starved, &r->discards);
+	drbd_rs_start_discards(r);
 }
 
 static enum drbd_merge_reply drbd_rs_merge_class(const struct drbd_rs *rs)
@@ -1013,6 +1079,15 @@ static void drbd_rs_merge_up_to(struct drbd_peer_device *pd,
 	if (!r->held)
 		return;
 	rs = list_first_entry(&r->targets, struct drbd_rs, entry);
+	/* The open range can be very long, so go on where it ended. */
+	if (r->open_nr && !cut &&
+	    !list_is_last(&r->open_last->entry, &r->targets)) {
+		first = r->open_first;
+		merge.nr = r->open_nr;
+		merge.sector = first->iv.first;
+		merge.sectors = r->open_last->iv.last + 1 - merge.sector;
+		rs = list_next_entry(r->open_last, entry);
+	}
 	while (!list_entry_is_head(rs, &r->targets, entry)) {
 		enum drbd_merge_reply answer = drbd_rs_merge_class(rs);
 		bool last =
@@ -1031,9 +1106,12 @@ static void drbd_rs_merge_up_to(struct drbd_peer_device *pd,
 		if (verdict == DRBD_MERGE_SUBMIT)
 			continue;
 		if (answer == DRBD_MERGE_NONE)
-			return;
+			break;
 		rs = list_next_entry(rs, entry);
 	}
+	r->open_first = first;
+	r->open_last = list_prev_entry(rs, entry);
+	r->open_nr = merge.nr;
 }
 
 /* Submit the held discards that cannot grow any further. */

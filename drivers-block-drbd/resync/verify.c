@@ -377,7 +377,7 @@ static bool drbd_ov_send_next_request(struct drbd_peer_device *pd)
 	struct drbd_resync *r = &pd->resync;
 	struct drbd_online_verify *ov = &r->verify;
 	struct drbd_resource *res = pd->dev->res;
-	struct drbd_rs *rs = drbd_rs_alloc(GFP_NOWAIT | __GFP_NOWARN);
+	struct drbd_rs *rs = drbd_rs_alloc();
 	u64 sector;
 	bool ok;
 	u32 size;
@@ -565,7 +565,9 @@ int drbd_ov_got_request(struct drbd_connection *conn,
 
 	if (drbd_check_packet_range(pd, p, b->sector, b->blksize))
 		return -EPROTO;
-	rs = drbd_rs_alloc(GFP_NOIO);
+	rs = drbd_rs_alloc_or_cancel(pd, b);
+	if (!rs)
+		return 0;
 	guard(spinlock_irq)(&conn->res->st.lock);
 	disk = drbd_req_disk(pd->dev);
 	drbd_rs_add(rs, pd, DRBD_INTERVAL_VERIFY, b->sector, b->blksize,
@@ -920,8 +922,13 @@ static bool drbd_recheck_next_request(struct drbd_peer_device *pd)
 		rc->bit = DRBD_BM_NONE;
 		return false;
 	}
-	rs = drbd_rs_alloc(GFP_NOIO);
+	rs = drbd_rs_alloc();
 	guard(spinlock_irq)(&dev->res->st.lock);
+	if (!rs) {
+		rc->bit = sector >> (shift - SECTOR_SHIFT);
+		drbd_resync_kick(pd, DRBD_RESYNC_TICK_MS);
+		return true;
+	}
 	drbd_rs_add(rs, pd, DRBD_INTERVAL_VERIFY, sector,
 		    (end - sector) << SECTOR_SHIFT, 0);
 	/* On the wire this is a remote read, which always has an id. */

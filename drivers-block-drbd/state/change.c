@@ -547,13 +547,13 @@ void drbd_change_begin(struct drbd_change *chg, struct drbd_states *st,
 	drbd_state_begin(&st->s);
 }
 
-static void drbd_state_update_quorum(struct drbd_states *st)
+static void drbd_state_update_quorum(struct drbd_states *st, unsigned int flags)
 {
 	struct drbd_quorum_result result;
 	unsigned int d;
 
 	for (d = 0; d < st->s.ndev; d++) {
-		st->ops->quorum(st, d, &result);
+		st->ops->quorum(st, d, flags, &result);
 		st->s.dev[d].quorum_computed = result;
 	}
 }
@@ -570,7 +570,7 @@ enum drbd_rv drbd_change_check(struct drbd_change *chg)
 	if (!drbd_state_change_pending(s, chg->flags))
 		return DRBD_SS_NOTHING_TO_DO;
 	drbd_state_sanitize(s, chg->flags);
-	drbd_state_update_quorum(chg->st);
+	drbd_state_update_quorum(chg->st, chg->flags);
 	drbd_state_sanitize_io(s, chg->flags);
 	return drbd_state_validate(s, chg->flags, &chg->why);
 }

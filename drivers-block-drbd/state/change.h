@@ -34,7 +34,8 @@ struct drbd_state_work;
  * @refresh: update the inputs of the state rules that live elsewhere (options,
  *   UUIDs, open counts, bitmap weights) before a change begins, or an object
  *   is added or removed
- * @quorum: compute the quorum of a device from the new state
+ * @quorum: compute the quorum of a device from the new state and the
+ *   DRBD_CHG_* flags of the change
  * @publish: update what the I/O path reads, right after a commit
  * @now: run an effect that must be atomic with the change, before the commit
  * @later: run a deferred effect; @snap has the state before and after the
@@ -48,7 +49,7 @@ struct drbd_state_work;
 struct drbd_states_ops {
 	void (*refresh)(struct drbd_states *st);
 	void (*quorum)(struct drbd_states *st, unsigned int d,
-		       struct drbd_quorum_result *result);
+		       unsigned int flags, struct drbd_quorum_result *result);
 	void (*publish)(struct drbd_states *st);
 	void (*now)(struct drbd_states *st, const struct drbd_effect *effect);
 	void (*begin_later)(struct drbd_states *st,

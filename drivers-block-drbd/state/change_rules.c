@@ -811,6 +811,15 @@ static void enforce_quorum(const struct rule_ctx *at)
 						new->disk, &restore);
 }
 
+/* A forced promotion only overrides the vote for as long as that is needed. */
+static void end_forced_out(const struct rule_ctx *at)
+{
+	if (at->dev->quorum_computed.outright ||
+	    at->pd->new.repl != DRBD_R_OFF ||
+	    at->pd->new.disk > DRBD_D_OUTDATED)
+		at->pd->new.forced_out = false;
+}
+
 /*
  * Another Secondary may have received more of the Primary's last writes. An 8.4
  * Primary has no other peer.
@@ -948,6 +957,7 @@ void drbd_state_sanitize_io(struct drbd_state_vector *s, unsigned int flags)
 {
 	apply_rule_to_devs(s, flags, consistent_after_lost_primary);
 	apply_rule_to_devs(s, flags, enforce_quorum);
+	apply_rule_to_peers(s, flags, end_forced_out);
 	apply_rule_to_peers(s, flags, hold_for_lost_voter);
 	suspend_without_data(s);
 	s->new.susp_quorum = s->suspend_on_no_quorum &&
@@ -1167,7 +1177,7 @@ static bool exposed_data_ambiguous(const struct check_ctx *at)
 /*
  * A node that has missed both the promotion and the new UUID of a lost Primary
  * is still UpToDate until it compares UUIDs with a peer that got them. It must
- * not be promoted in between.
+ * not be promoted in between, even if an overtaken Primary outdated that peer.
  */
 static bool peer_has_newer_generation(const struct check_ctx *at)
 {
@@ -1175,7 +1185,7 @@ static bool peer_has_newer_generation(const struct check_ctx *at)
 
 	drbd_state_for_each_pd(at->s, at->d, pd) {
 		if (pd->new.repl == DRBD_R_ESTABLISHED &&
-		    pd->new.disk >= DRBD_D_CONSISTENT && pd->has_exposed &&
+		    pd->new.disk >= DRBD_D_OUTDATED && pd->has_exposed &&
 		    !drbd_uuid_equal(pd->current_uuid, at->dev->exposed_uuid))
 			return at->dev->new.disk == DRBD_D_UP_TO_DATE;
 	}

@@ -33,11 +33,12 @@ struct drbd_send_batch;
 #define DRBD_CONN_PING_SENT		0 /* P_PING_ACK is outstanding */
 #define DRBD_CONN_DISCARD_MY_DATA	1 /* next handshake: discard-my-data */
 #define DRBD_CONN_TENTATIVE		2 /* next handshake: dry run */
-#define DRBD_CONN_RECONNECT		3 /* has been Connected before */
+#define DRBD_CONN_RECONNECT		3 /* was Connected; our acks hold */
 #define DRBD_CONN_PEER_LEAVING		4 /* peer disconnects gracefully */
 #define DRBD_CONN_FORCED		5 /* forced disconnect by the admin */
 #define DRBD_CONN_PEER_REBOOTED		6 /* it may have lost acked writes */
 #define DRBD_CONN_PEER_TENTATIVE	7 /* the peer asked for a dry run */
+#define DRBD_CONN_TRANSPORT_OPEN	8 /* the transport may have sockets */
 
 /* Reconciliation state after losing a Primary */
 struct drbd_reconcile_peer {
@@ -125,6 +126,8 @@ struct drbd_incoming {
 	u32 active;		/* those started and not yet acknowledged */
 	struct list_head held;	/* writes that wait for an earlier epoch */
 	struct list_head ready;	/* writes to be submitted */
+	u32 discarding;		/* discards that have a work item */
+	struct list_head discards; /* those that wait for their turn */
 	struct list_head recv_acks; /* writes that are owed a P_RECV_ACK */
 	struct llist_head done;	/* completed by the disk; lockless */
 	mempool_t pool;		/* of struct drbd_peer_req */
@@ -140,6 +143,7 @@ struct drbd_incoming {
 	bool unflushed;	/* drbd_incoming_device.unflushed of any volume */
 	bool al_full;	/* the next write waits for the active ones */
 	bool serial;	/* the epoch before @writing had a single write */
+	bool unwritten;	/* a write was dropped or failed after P_RECV_ACK */
 	/* in flight, plus FLUSH_AWAITED; no write starts meanwhile */
 	atomic_t flushes;
 	enum drbd_confirm confirm;
@@ -182,6 +186,12 @@ struct drbd_ack_batch {
  */
 struct drbd_outgoing {
 	bool up; /* set after authentication, until cleanup */
+	/*
+	 * encoded packets that precede anything else on the data stream; only
+	 * removed under the data stream lock
+	 */
+	struct list_head backlog;
+	unsigned int nr_backlog;
 	/* data stream jobs; sent ahead of the transfer log */
 	struct list_head jobs;
 	struct kthread_work work;	/* sends @jobs and the transfer log */
@@ -303,6 +313,8 @@ struct drbd_resync {
 	struct list_head starved;
 	/* pages held by requests that are being read, compared or sent */
 	u32 pages;
+	/* target: received requests that wait for a write of the bitmap */
+	struct list_head unsaved;
 	u32 unwritten;		/* target: pages received but not yet written */
 	bool backlogged;	/* target: skipped a tick for @unwritten */
 	/* number of all requests, including those on no list */
@@ -333,6 +345,11 @@ struct drbd_resync {
 	u32 held;
 	/* when the first was held or the last discard started, in jiffies */
 	unsigned long held_since;
+	u32 discarding;		/* target: discards that have a work item */
+	struct list_head discards; /* those that wait for their turn */
+	/* the held requests of the range that can still grow, if known */
+	struct drbd_rs *open_first, *open_last;
+	u32 open_nr;
 	bool no_more; /* target: no further request will follow soon */
 	u32 granularity;	/* discard granularity of our disk, in bytes */
 	bool stop; /* request nothing more until the state changes */
@@ -383,7 +400,7 @@ struct drbd_resync {
  * @transport_sem: held for reading while sending. A connection reference does
  *   not pin @transport, which is freed once @unregistered is set.
  * @net: network namespace of the paths, or NULL if there are none; written
- *   under &drbd_resource.admin
+ *   under &drbd_resource.admin, but set to an ERR_PTR() when it exits
  * @receiver: thread that connects and receives, or NULL; set under the state
  *   lock
  * @receiver_done: completed when @receiver exits
@@ -396,7 +413,8 @@ struct drbd_resync {
  * @pings_sent: @pings_wanted when the last P_PING was sent
  * @pings: @pings_sent when the last P_PING_ACK was received
  * @ping_until: deadline for the outstanding P_PING_ACK, in jiffies
- * @wait: woken when @pings changes or the connection goes down
+ * @wait: woken when @pings changes, the backlog of @out has been sent, or the
+ *   connection goes down
  * @buffer: receive buffer of the data stream, DRBD_WIRE_BUFFER_SIZE bytes
  * @read_ahead: of the data stream; private to the receiver
  * @control: partially received control stream packet
@@ -488,7 +506,7 @@ struct drbd_connection {
  * @attach_untold: either side began to attach since @told was sent
  * @told_disk: our disk state in the last P_STATE, set before that is sent;
  *   written under @state_mutex instead
- * @sent_disk: the same, but set once the P_STATE is in the data stream
+ * @sent_disk: the same, but set once no write can overtake the P_STATE
  * @told_primary: the last P_STATE sent said that we are Primary; under
  *   @state_mutex instead
  * @sizes_primary: @told_primary when the last P_SIZES was sent

@@ -8,7 +8,7 @@
 #include "connection.h"
 #include "log.h"
 
-/* Devices by minor number; an entry stays until the last reference drops. */
+/* Devices by minor number; an entry holds no reference. */
 static DEFINE_XARRAY(minors);
 
 void drbd_device_free_rcu(struct rcu_head *rcu)
@@ -21,13 +21,20 @@ void drbd_device_free_rcu(struct rcu_head *rcu)
 	kfree(dev);
 }
 
+/* Free the minor number of @dev for another device, unless that is done. */
+void drbd_minor_remove(struct drbd_device *dev)
+{
+	if (xa_load(&minors, dev->minor) == dev)
+		xa_erase(&minors, dev->minor);
+}
+
 static void drbd_device_release(struct kref *refs)
 {
 	struct drbd_device *dev = container_of(refs, struct drbd_device, refs);
 
 	/* Not earlier: reference holders may read the size and limits. */
 	put_disk(dev->disk);
-	xa_erase(&minors, dev->minor);
+	drbd_minor_remove(dev);
 	call_rcu(&dev->rcu, drbd_device_free_rcu);
 }
 
@@ -47,7 +54,7 @@ struct drbd_device *drbd_device_find(struct drbd_resource *res, int volume)
 	return dev && kref_get_unless_zero(&dev->refs) ? dev : NULL;
 }
 
-/* Fails with -EEXIST if the minor is in use. The last put removes the entry. */
+/* Fails with -EEXIST if the minor is in use. See drbd_minor_remove(). */
 int drbd_minor_insert(struct drbd_device *dev)
 {
 	int err = xa_insert(&minors, dev->minor, dev, GFP_NOIO);
@@ -81,7 +88,7 @@ struct drbd_device *drbd_minor_find_from(unsigned long *minor)
 	return NULL;
 }
 
-/* For drbd_printk(); the caller keeps the device from being freed. */
+/* For drbd_printk(); the caller keeps the device from being deleted. */
 struct drbd_log_object drbd_log_minor(u32 minor)
 {
 	return drbd_log_device(xa_load(&minors, minor));

@@ -166,8 +166,8 @@ struct drbd_read_counters {
  *   0 once one of them may have newer data than @last_good [S]
  * @blank: peers that have stayed connected with freshly created metadata since
  *   our disk was last Consistent or better [S]
- * @partial: by node id, the bitmap UUID at the time that bits were cleared in
- *   its slot; see drbd_bm_partial_nodes() [S]
+ * @partial: by node id, a bitmap UUID for which its slot lacks bits; see
+ *   drbd_bm_mark_partial_nodes() [S]
  * @suspended: nesting count of internal suspensions, which block admission [S]
  * @read_left: peers not yet used in this round of remote reads [S]
  * @read_toggle: alternates local and remote reads for round-robin [S]
@@ -184,6 +184,7 @@ struct drbd_read_counters {
  * @busy_at: sum of @sectors when application I/O was last detected [S]
  * @resync_stable: our last resync as target ended stable, and nothing from an
  *   unstable source was written since [S]
+ * @flush: P_FLUSH_REQUESTS that we wait for as resync target [S]
  * @in_sync: ranges to report in P_PEERS_IN_SYNC [S]
  * @in_sync_count: length of @in_sync [S]
  * @in_sync_work: reports @in_sync
@@ -281,6 +282,7 @@ struct drbd_device {
 	u32 bits_saved;
 	s64 busy_at;
 	bool resync_stable;
+	struct drbd_flush flush;
 	struct list_head in_sync;
 	unsigned int in_sync_count;
 	struct delayed_work in_sync_work;
@@ -290,6 +292,7 @@ struct drbd_device {
 
 struct drbd_device *drbd_device_find(struct drbd_resource *res, int volume);
 int drbd_minor_insert(struct drbd_device *dev);
+void drbd_minor_remove(struct drbd_device *dev);
 struct drbd_device *drbd_minor_find(u32 minor);
 struct drbd_device *drbd_minor_find_from(unsigned long *minor);
 void drbd_device_free_rcu(struct rcu_head *rcu);

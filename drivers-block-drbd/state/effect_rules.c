@@ -573,8 +573,12 @@ static void stage_reconciliation(struct drbd_state_vector *s,
 		struct drbd_state_pd *pd = &s->pd[i];
 		bool ended = pd->old.repl > DRBD_R_ESTABLISHED &&
 			     pd->new.repl <= DRBD_R_ESTABLISHED;
+		/* No P_PEER_DAGTAG is sent unless both nodes have a disk. */
+		bool diskless = pd->new.disk < DRBD_D_INCONSISTENT ||
+				s->dev[i / s->nconn].new.disk <
+				DRBD_D_INCONSISTENT;
 
-		if (back && pd->new.reconcile_owed) {
+		if ((back || diskless) && pd->new.reconcile_owed) {
 			pd->new.reconcile_owed = false;
 			finished = true;
 		}

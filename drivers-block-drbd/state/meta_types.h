@@ -87,8 +87,8 @@ struct drbd_bm_layout {
  * undefined and are never counted, found or sent.
  *
  * Bits are obsolete if the UUIDs show that the peer has the same data anyway,
- * for example after a resync from a third node. The masks are not persistent;
- * losing them only causes a needless resync.
+ * for example after a resync from a third node. @obsolete and @verified are not
+ * persistent; losing them only causes a resync.
  */
 struct drbd_bitmap {
 	struct drbd_bm_layout layout;

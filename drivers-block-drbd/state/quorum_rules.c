@@ -140,12 +140,12 @@ enum drbd_vote drbd_quorum_vote(const struct drbd_quorum_self *self,
 	}
 	if (intentional)
 		return DRBD_VOTE_MISSING;
-	if (self->forced_out & drbd_node_mask(node_id))
+	if (node->configured && node->disk <= DRBD_D_OUTDATED) {
+		/* Without a disk, we cannot tell if it was resynced since. */
+		if ((node->doubted || diskless) && !node->forced_out)
+			return DRBD_VOTE_QUORUMLESS;
 		return DRBD_VOTE_OUTDATED;
-	/* A diskless node cannot tell whether it has been resynced since. */
-	if (node->configured && node->disk <= DRBD_D_OUTDATED)
-		return node->doubted || diskless ? DRBD_VOTE_QUORUMLESS :
-						   DRBD_VOTE_OUTDATED;
+	}
 	if (!diskless && node->outdated)
 		return DRBD_VOTE_OUTDATED;
 	if (self->had_quorum && !(self->members & drbd_node_mask(node_id)))
@@ -159,7 +159,7 @@ void drbd_quorum_count(const struct drbd_quorum_self *self,
 		       struct drbd_quorum_counts *counts)
 {
 	bool diskless = quorum_without_metadata(self);
-	unsigned int unproven = 0;
+	unsigned int unproven = 0, behind = 0;
 	bool absent = false;
 	int i;
 
@@ -175,16 +175,26 @@ void drbd_quorum_count(const struct drbd_quorum_self *self,
 		if (diskless && vote == DRBD_VOTE_UP_TO_DATE &&
 		    nodes[i].quorate)
 			counts->quorate_peers++;
-		if (vote == DRBD_VOTE_PRESENT && nodes[i].unknown_uuid)
+		if (vote == DRBD_VOTE_PRESENT && nodes[i].maybe_newer)
 			unproven++;
+		else if (vote == DRBD_VOTE_PRESENT &&
+			 nodes[i].disk <= DRBD_D_OUTDATED)
+			behind++;
 		if (vote >= DRBD_VOTE_OUTDATED && vote <= DRBD_VOTE_UNKNOWN)
 			absent = true;
 	}
 	/*
-	 * Such a voter may have formed a quorum with the absent ones, and no
-	 * resync would bring us their writes. It can only preserve quorum.
+	 * A disk that is behind may have voted for a generation that its UUIDs
+	 * do not show. It would then refuse a stale disk, but not this node.
 	 */
-	if (!self->had_quorum && (absent || diskless) && !self->forced_out) {
+	if (diskless && absent)
+		unproven += behind;
+	/*
+	 * A voter with &drbd_quorum_node.maybe_newer may have formed a quorum
+	 * with the absent ones, and no resync would bring us their writes. It
+	 * can only preserve quorum.
+	 */
+	if (!self->had_quorum && !self->forced && (absent || diskless)) {
 		counts->votes[DRBD_VOTE_PRESENT] -= unproven;
 		counts->votes[DRBD_VOTE_UNKNOWN] += unproven;
 	}
@@ -212,6 +222,16 @@ static bool quorum_kept_by_tiebreaker(const struct drbd_quorum_counts *counts,
 	       diskless >= all / 2 + 1;
 }
 
+static bool quorum_reached(const struct drbd_quorum_options *options,
+			   const struct drbd_quorum_result *result,
+			   unsigned int voters)
+{
+	return result->visible >=
+		       drbd_quorum_votes_needed(options->quorum, voters) &&
+	       result->up_to_date >=
+		       drbd_quorum_votes_needed(options->redundancy, voters);
+}
+
 void drbd_quorum_decide(const struct drbd_quorum_options *options,
 			const struct drbd_quorum_counts *counts,
 			bool had_real_quorum, struct drbd_quorum_result *result)
@@ -236,8 +256,8 @@ void drbd_quorum_decide(const struct drbd_quorum_options *options,
 		drbd_quorum_votes_needed(options->quorum, result->voters);
 	result->redundancy_at =
 		drbd_quorum_votes_needed(options->redundancy, result->voters);
-	result->real = result->visible >= result->quorum_at &&
-		       result->up_to_date >= result->redundancy_at;
+	result->real = quorum_reached(options, result, result->voters);
+	result->outright = quorum_reached(options, result, voters);
 	if (!result->real && counts->quorate_peers) {
 		/*
 		 * A diskless node follows its peers, whose reports may be

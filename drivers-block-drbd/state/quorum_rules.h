@@ -46,9 +46,9 @@ struct drbd_quorum_self {
 	enum drbd_disk old_disk;	/* local disk state before the change */
 	bool intentional_diskless;	/* configured as a diskless client */
 	bool had_quorum;		/* enforced quorum before the change */
+	bool forced;			/* DRBD_CHG_FORCE_QUORUM */
 	/* mask of nodes which were online at the last cluster-wide change */
 	u64 members;
-	u64 forced_out;			/* see &struct drbd_res_vals */
 };
 
 /* What is known about another node */
@@ -69,8 +69,9 @@ struct drbd_quorum_node {
 	bool outdated; /* metadata: its disk was Outdated when last seen */
 	/* it has our current UUID, and may no longer be Outdated */
 	bool doubted;
+	bool forced_out;	/* see &struct drbd_pd_vals */
 	/* it may have newer data, but one of us has no disk to compare with */
-	bool unknown_uuid;
+	bool maybe_newer;
 };
 
 struct drbd_quorum_counts {

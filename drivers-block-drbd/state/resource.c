@@ -56,14 +56,12 @@ static bool drbd_name_less(struct rb_node *a, const struct rb_node *b)
 
 static void drbd_resource_list_insert(struct drbd_resource *res)
 {
-	struct drbd_resource *next;
+	struct rb_node *next;
 
-	list_for_each_entry(next, &drbd_resources, link) {
-		if (strcmp(next->name, res->name) > 0)
-			break;
-	}
-	list_add_tail(&res->link, &next->link);
 	rb_add(&res->name_node, &drbd_names, drbd_name_less);
+	next = rb_next(&res->name_node);
+	list_add_tail(&res->link,
+		      next ? &drbd_name_resource(next)->link : &drbd_resources);
 }
 
 void drbd_resource_list_add(struct drbd_resource *res)

@@ -49,6 +49,8 @@ struct drbd_cluster {
 	struct mutex mutex; /* serializes events and their actions */
 	/* serializes our role changes with P_STATE and P_CURRENT_UUID */
 	struct mutex role_mutex;
+	/* the task that is carrying out @acts, or NULL; written under @mutex */
+	struct task_struct *actor;
 	/* the state machine; written under @mutex and the state lock */
 	struct drbd_twopc tp;
 	/* actions of the current event; protected by @mutex */
@@ -132,7 +134,7 @@ struct drbd_debugfs {
  * @covered: dagtag up to which peer acks have been sent
  * @peer_stalled: I/O is suspended, and a connected peer does not finish writes
  * @write_order: write ordering method used for peer writes
- * @flush: P_FLUSH_REQUESTS we wait for as resync target
+ * @flush_sequence: sequence number of our last P_FLUSH_REQUESTS
  * @flush_rounds: P_FLUSH_REQUESTS that resync targets wait for from us as
  *   Primary
  * @parked: peers' resync requests that wait for writes from a third node
@@ -186,7 +188,7 @@ struct drbd_resource {
 	u64 covered;
 	bool peer_stalled;
 	enum drbd_write_order write_order;
-	struct drbd_flush flush;
+	u64 flush_sequence;
 	struct drbd_flush_primary flush_rounds;
 	struct list_head parked;
 	struct xarray devices;

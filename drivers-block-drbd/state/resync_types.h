@@ -8,9 +8,9 @@
 #include "../proto/bitmap_rle.h"
 #include "../proto/names.h"
 
-/* The P_FLUSH_REQUESTS_ACKs that a sync target waits for */
+/* The P_FLUSH_REQUESTS_ACKs that a sync target waits for, per volume */
 struct drbd_flush {
-	u64 sequence;	/* sequence number of the last P_FLUSH_REQUESTS */
+	u64 sequence;	/* sequence number of its last P_FLUSH_REQUESTS */
 	/* for each Primary, mask of the nodes that have yet to ack */
 	u64 pending[DRBD_NODES];
 };

@@ -36,6 +36,7 @@
 #define DRBD_CHG_CLUSTER_WIDE		BIT(7)	/* WFBitMapS/T via 2PC */
 #define DRBD_CHG_IGN_OPENERS		BIT(8)	/* demote while open */
 #define DRBD_CHG_FORCE_UP_TO_DATE	BIT(9)	/* forced promotion */
+#define DRBD_CHG_FORCE_QUORUM		BIT(10)	/* likewise, without quorum */
 
 /* UUID comparison results for an attach, in addition to enum drbd_repl */
 #define DRBD_NEG_PENDING	(-1)
@@ -63,8 +64,6 @@ struct drbd_res_vals {
 	/* keep @susp_nod set until the "primary-resume" two-phase commit */
 	bool resume_held;
 	u64 members;		/* mask of nodes that may be online */
-	/* mask of the nodes absent ever since a promotion forced quorum */
-	u64 forced_out;
 };
 
 /*
@@ -131,6 +130,8 @@ struct drbd_pd_vals {
 	bool reconcile_running;
 	/* in WFSyncUUID: the local disk only lacks the area added by a resize */
 	bool lacks_new_area;
+	/* absent, and a forced promotion has declared it Outdated for quorum */
+	bool forced_out;
 	/* result of comparing UUIDs at attach: DRBD_NEG_* or enum drbd_repl */
 	s8 neg;
 };
@@ -143,6 +144,7 @@ struct drbd_quorum_result {
 	unsigned int visible;	/* how many are reachable */
 	unsigned int up_to_date; /* how many of those are UpToDate */
 	bool real;		/* there is quorum */
+	bool outright;		/* even if all absent voters are counted */
 	bool by_tiebreaker;	/* quorum was preserved by tiebreakers */
 	/* on a diskless node: it relies on a peer's possibly stale P_STATE */
 	bool borrowed;

@@ -50,9 +50,12 @@ static void drbd_tcp_close(struct drbd_transport *t, long linger)
 	int i;
 
 	drbd_tcp_swap_streams(tcp, s);
+	/* Closing may take long. An established path cannot be removed. */
+	mutex_unlock(&t->path_lock);
 	drbd_tcp_drain(s[DRBD_DATA_STREAM], linger);
 	for (i = 0; i < DRBD_STREAMS; i++)
 		drbd_tcp_sock_free(s[i]);
+	mutex_lock(&t->path_lock);
 	if (tcp->path) {
 		drbd_transport_set_established(&tcp->path->path, false);
 		drbd_path_put(&tcp->path->path);
@@ -230,6 +233,9 @@ static int drbd_tcp_send(struct drbd_transport *t, enum drbd_stream stream,
 
 	if (!s)
 		return -ENOTCONN;
+	/* The peer would take more data for the rest of a truncated packet. */
+	if (s->send_err)
+		return s->send_err;
 	drbd_tcp_check_congested(s, stream);
 	while (msg_data_left(&msg)) {
 		n = drbd_tcp_send_some(s, &msg);
@@ -251,7 +257,8 @@ static int drbd_tcp_send(struct drbd_transport *t, enum drbd_stream stream,
 	}
 	if (n >= 0 && stream == DRBD_DATA_STREAM)
 		clear_bit(DRBD_TRANSPORT_CONGESTED, &t->flags);
-	return min(n, 0);
+	s->send_err = min(n, 0);
+	return s->send_err;
 }
 
 static void drbd_tcp_hint(struct drbd_transport *t, enum drbd_stream stream,

@@ -38,11 +38,12 @@ struct drbd_tcp_sock {
 	struct socket *sock;
 	struct drbd_tcp *tcp;
 	struct drbd_tls *tls;	/* once the handshake has started */
-	struct list_head list;	/* in drbd_tcp_path.accepted */
+	struct list_head list;	/* in drbd_tcp_path.accepted, or to be freed */
 	unsigned long deadline;	/* for the first packet, in jiffies */
 	bool accepted;		/* accepted rather than connected by us */
 	bool control;	/* deliver the control stream; under socket lock */
 	bool closed;	/* DRBD_CONTROL_CLOSED was reported; same lock */
+	int send_err;	/* of the first failed send; under the send lock */
 	/* the original callbacks of the socket */
 	void (*data_ready)(struct sock *sk);
 	void (*state_change)(struct sock *sk);
@@ -114,6 +115,7 @@ void drbd_tcp_set_sockopts(struct drbd_tcp_sock *s, enum drbd_stream stream);
 void drbd_tcp_start_control(struct drbd_tcp_sock *s);
 
 /* tcp_listen.c */
+void drbd_tcp_purge(struct list_head *sockets);
 int drbd_tcp_listen(struct drbd_tcp_path *path);
 void drbd_tcp_unlisten(struct drbd_tcp_path *path);
 struct drbd_tcp_sock *drbd_tcp_next_accepted(struct drbd_tcp_path *path);

@@ -27,6 +27,7 @@
 struct drbd_tcp_setup {
 	struct drbd_tcp *tcp;
 	struct drbd_tcp_sock *held[DRBD_STREAMS];	/* candidates */
+	struct list_head dropped;	/* to be freed outside path_lock */
 	struct drbd_tcp_path *path;	/* of @held, referenced; or NULL */
 	unsigned long path_until;	/* no other path is tried before */
 	struct drbd_tcp_sock *attempt;	/* connect in progress, or NULL */
@@ -57,7 +58,8 @@ static void tcp_setup_set_path(struct drbd_tcp_path **where,
 
 static void tcp_setup_drop(struct drbd_tcp_setup *d, enum drbd_stream stream)
 {
-	drbd_tcp_sock_free(d->held[stream]);
+	if (d->held[stream])
+		list_add_tail(&d->held[stream]->list, &d->dropped);
 	d->held[stream] = NULL;
 	if (!d->held[DRBD_DATA_STREAM] && !d->held[DRBD_CONTROL_STREAM])
 		tcp_setup_set_path(&d->path, NULL);
@@ -576,6 +578,7 @@ static int tcp_setup_run(struct drbd_tcp_setup *d)
 		err = tcp_setup_step(d);
 		sleep = tcp_setup_next_timeout(d);
 		mutex_unlock(&t->path_lock);
+		drbd_tcp_purge(&d->dropped);
 		if (err)
 			return err;
 		wait_event_idle_timeout(d->tcp->wait,
@@ -592,6 +595,7 @@ int drbd_tcp_connect(struct drbd_transport *t)
 	struct drbd_path *path;
 	int err;
 
+	INIT_LIST_HEAD(&d.dropped);
 	mutex_lock(&t->path_lock);
 	d.tcp->connecting = true;
 	mutex_unlock(&t->path_lock);
@@ -606,6 +610,7 @@ int drbd_tcp_connect(struct drbd_transport *t)
 
 	tcp_setup_cancel_attempt(&d);
 	tcp_setup_drop_all(&d);
+	drbd_tcp_purge(&d.dropped);
 	tcp_setup_set_path(&d.next, NULL);
 	memalloc_noio_restore(noio);
 	return err > 0 ? 0 : err;

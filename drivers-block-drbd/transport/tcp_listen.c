@@ -13,6 +13,7 @@
  */
 
 #include <linux/err.h>
+#include <linux/hashtable.h>
 #include <linux/sched/mm.h>
 #include <linux/slab.h>
 #include <net/net_namespace.h>
@@ -27,7 +28,7 @@
 #define DRBD_TCP_MAX_ACCEPTED	8
 
 struct drbd_tcp_listener {
-	struct list_head list;	/* in drbd_tcp_listeners */
+	struct hlist_node node;	/* in drbd_tcp_listeners */
 	unsigned int users;	/* paths; under drbd_tcp_listeners_lock */
 	struct net *net;
 	struct sockaddr_storage addr;
@@ -38,7 +39,8 @@ struct drbd_tcp_listener {
 	struct list_head paths;	/* by drbd_tcp_path.waiter */
 };
 
-static LIST_HEAD(drbd_tcp_listeners);
+/* By port: there may be one listener for each of thousands of resources. */
+static DEFINE_HASHTABLE(drbd_tcp_listeners, 8);
 static DEFINE_MUTEX(drbd_tcp_listeners_lock);
 
 /*
@@ -72,12 +74,13 @@ drbd_tcp_find_path(struct drbd_tcp_listener *listener,
 	return any;
 }
 
-static void drbd_tcp_purge(struct list_head *sockets)
+void drbd_tcp_purge(struct list_head *sockets)
 {
 	struct drbd_tcp_sock *s, *next;
 
 	list_for_each_entry_safe(s, next, sockets, list)
 		drbd_tcp_sock_free(s);
+	INIT_LIST_HEAD(sockets);
 }
 
 /*
@@ -225,16 +228,18 @@ log:
 
 static struct drbd_tcp_listener *drbd_tcp_listener_get(struct drbd_path *path)
 {
+	/* The port is at the same offset in struct sockaddr_in6. */
+	u16 port = ntohs(((struct sockaddr_in *)&path->my_addr)->sin_port);
 	struct drbd_tcp_listener *listener;
 
 	lockdep_assert_held(&drbd_tcp_listeners_lock);
-	list_for_each_entry(listener, &drbd_tcp_listeners, list)
+	hash_for_each_possible(drbd_tcp_listeners, listener, node, port)
 		if (net_eq(listener->net, path->net) &&
 		    drbd_addr_port_equal(&listener->addr, &path->my_addr))
 			return listener;
 	listener = drbd_tcp_listener_create(path);
 	if (!IS_ERR(listener))
-		list_add_tail(&listener->list, &drbd_tcp_listeners);
+		hash_add(drbd_tcp_listeners, &listener->node, port);
 	return listener;
 }
 
@@ -276,7 +281,7 @@ void drbd_tcp_unlisten(struct drbd_tcp_path *path)
 	list_del_init(&path->waiter);
 	spin_unlock(&listener->lock);
 	if (!--listener->users) {
-		list_del(&listener->list);
+		hash_del(&listener->node);
 		drbd_tcp_listener_free(listener);
 	}
 	mutex_unlock(&drbd_tcp_listeners_lock);

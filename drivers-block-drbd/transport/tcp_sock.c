@@ -279,25 +279,6 @@ void drbd_tcp_restore_callbacks(struct drbd_tcp_sock *s)
 	s->tcp = NULL;
 }
 
-/*
- * Open-coded sk_clear_memalloc(), which needs the socket lock but takes the CPU
- * hotplug lock inside it. Writeback may need a socket of this class, and a
- * holder of the hotplug lock may wait for memory.
- */
-static void drbd_tcp_clear_memalloc(struct sock *sk)
-{
-	bool set;
-
-	lock_sock(sk);
-	set = sock_flag(sk, SOCK_MEMALLOC);
-	sock_reset_flag(sk, SOCK_MEMALLOC);
-	sk->sk_allocation &= ~__GFP_MEMALLOC;
-	sk_mem_reclaim(sk);
-	release_sock(sk);
-	if (set)
-		static_branch_dec(&memalloc_socks_key);
-}
-
 static bool drbd_tcp_drained(struct sock *sk)
 {
 	const struct tcp_sock *tp = tcp_sk(sk);
@@ -333,7 +314,12 @@ void drbd_tcp_drain(struct drbd_tcp_sock *s, long linger)
 		sock_no_linger(s->sock->sk);
 }
 
-/* Close @s, which may be NULL. No send lock or socket lock may be held. */
+/*
+ * Close @s, which may be NULL. No send lock or socket lock may be held.
+ *
+ * After drbd_tls_start(), neither may path_lock: closing a file takes its inode
+ * lock, which for netlink sockets nests outside the locks of admin commands.
+ */
 void drbd_tcp_sock_free(struct drbd_tcp_sock *s)
 {
 	if (!s)
@@ -348,9 +334,15 @@ void drbd_tcp_sock_free(struct drbd_tcp_sock *s)
 	 * if the FIN or its ack were lost. Let a reset follow the FIN instead.
 	 */
 	drbd_tcp_drain(s, 0);
-	drbd_tcp_clear_memalloc(s->sock->sk);
+	/*
+	 * Unlike sk_clear_memalloc(), leave the flag set. Packets from the
+	 * reserves may still be in the backlog, see __sk_backlog_rcv().
+	 */
+	if (sock_flag(s->sock->sk, SOCK_MEMALLOC))
+		static_branch_dec(&memalloc_socks_key);
+	/* A deferred close could run after the network namespace has exited. */
 	if (s->sock->file)
-		fput(s->sock->file);
+		__fput_sync(s->sock->file);
 	else
 		sock_release(s->sock);
 out:

@@ -135,6 +135,13 @@ static void store_flush(struct store *s)
 	}
 }
 
+static void store_drop_cache(struct store *s)
+{
+	for (u32 i = 0; i < s->n_dirty; i++)
+		swap(s->now[s->dirty_list[i]], s->old[s->dirty_list[i]]);
+	store_flush(s);
+}
+
 u32 disk_stamp(const struct store *s, u64 sector, bool stable)
 {
 	return sector < s->sectors ? stamp_of(store_sector(s, sector, stable), sector) : STAMP_ZERO;
@@ -243,10 +250,13 @@ static void request_advance(struct sim_event *event)
 			request_apply(rq);
 		} else {
 			rq->flushed = true;
-			if (request_fails(rq, FAIL_FLUSH))
+			if (request_fails(rq, FAIL_FLUSH)) {
 				rq->applied = true;
-			else
+				if (world.lossy)
+					store_drop_cache(rq->port->store);
+			} else {
 				store_flush(rq->port->store);
+			}
 			request_say(rq, "flush before");
 		}
 		sim_event_after(event, draw_delay(world.disk_latency / 2));

@@ -28,6 +28,7 @@ struct pipe {
 	u64 last_due;
 	bool app_data;		/* that payload belongs to a P_DATA */
 	bool ended, eof;
+	u32 role_tid, role_asked, role;	/* of the sender's last PREPARE for a role, and of its last such COMMIT */
 	struct sim_event event;
 };
 
@@ -311,6 +312,25 @@ static void packet_say(const struct pipe *p, const struct drbd_wire_header *head
 	    blocked[p->to->peer][p->from->peer] ? " (cut)" : "");
 }
 
+/* Count the P_STATE that contradict the last COMMIT of a promotion or demotion in the same stream. */
+static void packet_check_role(struct pipe *p, const struct drbd_wire_header *head, const u8 *at, const u8 *end)
+{
+	union drbd_wire_body body;
+	struct drbd_wire_error err;
+
+	if ((head->number != DRBD_P_STATE && head->number != DRBD_P_TWOPC_PREPARE && head->number != DRBD_P_TWOPC_COMMIT) ||
+	    drbd_wire_decode(&wire_link, drbd_wire_packet(head->number), at, end - at, &body, &err) < 0)
+		return;
+	if (head->number == DRBD_P_STATE) {
+		p->from->life->node->stale_roles += p->role && p->role != (body.state & DRBD_STATE_ROLE);
+	} else if (head->number == DRBD_P_TWOPC_COMMIT) {
+		p->role = body.twopc.tid == p->role_tid ? p->role_asked : p->role;
+	} else if (body.twopc.initiator_node_id == p->from->life->node->id && body.twopc.change.mask & DRBD_STATE_ROLE) {
+		p->role_tid = body.twopc.tid;
+		p->role_asked = body.twopc.change.val & DRBD_STATE_ROLE;
+	}
+}
+
 static bool hostile_types[0x60];
 
 /* If all types were mutated alike, a connection would seldom get as far as the rare ones. */
@@ -431,6 +451,7 @@ static int chunk_inspect(struct pipe *p, struct chunk *c)
 			put_unaligned_be32(wire_link.features, c->data + at + size + 4);
 			put_unaligned_be32(wire_link.version, c->data + at + size + 8);
 		}
+		packet_check_role(p, &head, c->data + at + size, end);
 		hostile = world.hostile && size == DRBD_WIRE_MAX_HEADER && hostile_types[head.number % ARRAY_SIZE(hostile_types)];
 		if (hostile && draw(1000) < world.hostile) {
 			packet_mutate(&head, c->data + at, end);

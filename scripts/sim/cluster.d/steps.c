@@ -48,6 +48,7 @@ static s64 option_value(const struct step *s, const char *word)
 		{ "majority", DRBD_QUORUM_MAJORITY }, { "all", DRBD_QUORUM_ALL }, { "resource-only", 1 },
 		{ "resource-and-stonith", 2 }, { "pass_on", 0 }, { "call-local-io-error", 1 }, { "pull-ahead", 1 },
 		{ "disconnect", 2 }, { "force-secondary", 1 }, { "retry-connect", DRBD_ASB_RETRY_CONNECT },
+		{ "auto-discard", DRBD_ASB_AUTO_DISCARD },
 	};
 
 	for (int i = 0; i < ARRAY_SIZE(names); i++)
@@ -170,6 +171,7 @@ static void do_world(struct step *s)
 		{ "net-latency", &world.net_latency, USEC }, { "disk-latency", &world.disk_latency, USEC },
 		{ "helper-latency", &world.helper_latency, USEC }, { "net-buffer", &world.net_buffer, 1024 },
 		{ "net-buffer-bytes", &world.net_buffer, 1 }, { "protocol", &world.max_protocol, 1 },
+		{ "workers", &sim_max_workers, 1 },
 	};
 
 	for (int i = 0; i < ARRAY_SIZE(values); i++)
@@ -182,6 +184,7 @@ static void do_world(struct step *s)
 static void do_allow(struct step *s)
 {
 	world.torn |= flag(s, "torn");
+	world.lossy |= flag(s, "lossy");
 	world.overlap |= flag(s, "overlap");
 	world.reckless |= flag(s, "reckless");
 }
@@ -372,6 +375,8 @@ static void do_expect(struct step *s)
 		why = UNREST("not as expected: a full resync", "n%d", s->node->id);
 	if (flag(s, "marked") && !has_bits(s->node))
 		why = UNREST("not as expected: no bits are set", "n%d", s->node->id);
+	if (flag(s, "steady") && s->node->stale_roles)
+		why = UNREST("not as expected: an old role was sent", "n%d", s->node->id);
 	if (why)
 		unrest_failure(why, s->text);
 }
@@ -638,8 +643,8 @@ static void do_add_disk(struct life *life, struct step *s)
 		node_attach(life, v);
 }
 
-/* As LINSTOR takes the disk from a node and gives it another one, but at once. */
-static void do_swap_disk(struct life *life, struct step *s)
+/* As LINSTOR takes the disk from a node: it detaches, then the peers free its bitmap slot. */
+static bool drop_disk(struct life *life, u64 ms, bool for_good)
 {
 	struct drbd_peer_device_conf conf = world.peer_conf;
 	const struct drbd_option_change change = { .given = BIT_ULL(drbd_peer_device_options.count) - 1, .values = &conf };
@@ -647,9 +652,9 @@ static void do_swap_disk(struct life *life, struct step *s)
 
 	for_each_volume(v)
 		if (n->diskless || !judge_give_up(n, v, "the disk is destroyed") ||
-		    !succeeded(ADMIN(life, v, NONE, detach, &(struct drbd_detach_parms){})))
-			return;
-	sim_sleep(s->number[0] * MSEC);
+		    !succeeded(ADMIN(life, v, NONE, detach, &(struct drbd_detach_parms){ .intentional_diskless = for_good })))
+			return false;
+	sim_sleep(ms * MSEC);
 	conf.bitmap = false;
 	for_each_id(peer, n->peers)
 		for_each_volume(v)
@@ -657,9 +662,23 @@ static void do_swap_disk(struct life *life, struct step *s)
 			       ADMIN(world.node[peer]->life, v, n->id, peer_device_options, &change) == DRBD_ERR_INVALID_REQUEST)
 				sim_sleep(MSEC);
 	n->diskless = true;
+	return true;
+}
+
+static void do_drop_disk(struct life *life, struct step *s)
+{
+	if (drop_disk(life, 0, true))
+		for_each_volume(v)
+			life->node->vol[v].faulty = false;
+}
+
+static void do_swap_disk(struct life *life, struct step *s)
+{
+	if (!drop_disk(life, s->number[0], false))
+		return;
 	do_add_disk(life, s);
 	for_each_volume(v)
-		n->vol[v].faulty = false;
+		life->node->vol[v].faulty = false;
 }
 
 static void do_verify(struct life *life, struct step *s)
@@ -675,6 +694,11 @@ static void do_resize(struct life *life, struct step *s)
 	for_each_member(n)
 		parms.no_resync &= n->diskless || (n->external && !n->replaced);
 	ADMIN(life, s->vol, NONE, resize, &parms);
+}
+
+static void do_shrink(struct life *life, struct step *s)
+{
+	ADMIN(life, s->vol, NONE, resize, &(struct drbd_resize_parms){ .size = 2 * s->number[0] });
 }
 
 static void do_grow(struct step *s)
@@ -769,6 +793,32 @@ static void do_replace(struct step *s)
 	boot(n);
 }
 
+static void remove_job(struct life *life, void *arg)
+{
+	struct step *s = arg;
+
+	if (!succeeded(ADMIN(life, NONE, s->node->id, del_peer, false)) ||
+	    (flag(s, "forget") && !succeeded(ADMIN(life, NONE, NONE, forget_peer, s->node->id))))
+		failure("a node cannot be removed", "n%d on n%d", s->node->id, life->node->id);
+}
+
+static void do_remove(struct step *s)
+{
+	struct node *n = s->node;
+
+	for_each_volume(v)
+		if (!n->diskless && !judge_give_up(n, v, "the node is removed"))
+			return;
+	for_each_id(peer, n->peers) {
+		if (world.node[peer]->life)
+			job_start(world.node[peer]->life, s->text, remove_job, s);
+		sim_sleep(2 * SEC);
+		world.node[peer]->peers &= ~ID(n);
+	}
+	node_crash(n);
+	world.nodes &= ~ID(n);
+}
+
 static void do_cut(struct step *s)
 {
 	net_block(s->node->id, s->peer->id, true);
@@ -813,6 +863,8 @@ static void do_nomem(struct step *s)
 {
 	world.nomem = s->number[0];
 	world.nomem_until = sim_now() + s->number[1] * MSEC;
+	if (flag(s, "rescuer"))
+		sim_config.rescuer_until = world.nomem_until;
 }
 
 static void do_hostile(struct step *s)
@@ -894,17 +946,17 @@ static const struct verb verbs[] = {
 	{ "volume", "#", "KiB; the default is one of 1 MiB", do_volume, .setup = true },
 	{ "unlink", "np", "no connection between these is configured", do_unlink, .setup = true },
 	{ "option", "ww", "any option of drbdsetup, in the kernel's units, on all nodes", do_option, .setup = true },
-	{ "world", "w#", "{net,disk,helper}-latency in us, net-buffer in KiB, net-buffer-bytes, spare-slots, protocol version", do_world, .setup = true },
-	{ "allow", "w", "torn blocks; overlap of requests; reckless: the last good disk may fail", do_allow, .setup = true },
+	{ "world", "w#", "{net,disk,helper}-latency in us, net-buffer in KiB, net-buffer-bytes, spare-slots, protocol version, workers of a workqueue", do_world, .setup = true },
+	{ "allow", "w", "torn blocks; lossy: a failed flush drops the cache; overlap of requests; reckless: the last good disk may fail", do_allow, .setup = true },
 	{ "start", " [day0] [sync] [invalidate]",
 	  "create, connect, and skip the initial sync, or only begin it; invalidate: as with 8.4", do_start },
 	{ "wait", "#", "ms", do_wait },
 	{ "settle", "", "wait until all is in sync, or nothing happens for 5 s", do_settle },
-	{ "expect", "n# [primary] [quorum] [secondary] [connected] [alone] [idle] [good] [synced] [uptodate] [partial] [marked]",
+	{ "expect", "n# [primary] [quorum] [secondary] [connected] [alone] [idle] [good] [synced] [uptodate] [partial] [marked] [steady]",
 	  "fail unless it is so after ms; idle: no request is pending; good: never outdated or resynced; "
 	  "synced: no disk is Inconsistent; uptodate: all are UpToDate; "
 	  "partial: has received less than the size of volume 0; "
-	  "marked: has bits in volume 0", do_expect },
+	  "marked: has bits in volume 0; steady: no P_STATE has contradicted the role of its last COMMIT", do_expect },
 	{ "read", "v##", "sector and count; all requests go to each Primary, and are not waited for", do_io },
 	{ "write", "v## [fua] [preflush]", "", do_io },
 	{ "zero", "v##", "", do_io },
@@ -930,6 +982,7 @@ static const struct verb verbs[] = {
 	{ "detach", "Nv [force]", "like the next three, fail and replace: not the last good disk", .command = do_detach },
 	{ "del-minor", "Nv", "as soon as it is Diskless; up creates it again", .command = do_del_minor },
 	{ "add-disk", "N", "to a diskless node, thin if the others are; needs spare-slots", .command = do_add_disk },
+	{ "drop-disk", "N", "detach for good, and free its bitmap slots", .command = do_drop_disk },
 	{ "swap-disk", "N#", "detach, wait ms, free its bitmap slots, add-disk", .command = do_swap_disk },
 	{ "outdate", "Nv", "", .command = do_outdate },
 	{ "invalidate", "Nv", "", .command = do_invalidate },
@@ -942,11 +995,13 @@ static const struct verb verbs[] = {
 	{ "set", "Nww", "change an option", .command = do_set },
 	{ "grow", "v#", "all backing disks, by KiB", do_grow },
 	{ "resize", "Nv [clean]", "", .command = do_resize },
+	{ "shrink", "Nv#", "resize to so many KiB; no write may have completed beyond that", .command = do_shrink },
 	{ "kill", "N", "all commands that run there", do_kill },
 	{ "crash", "N", "power off", do_crash },
 	{ "blackout", "", "all nodes", do_blackout },
 	{ "boot", "n", "power on, and up", do_boot },
 	{ "replace", "n [forget]", "by a node with new disks; after forget-peer, thin if the others are", do_replace },
+	{ "remove", "n [forget]", "del-peer on the others, one by one; fail if that is refused", do_remove },
 	{ "cut", "np [one-way]", "nothing passes, and nobody is told", do_cut },
 	{ "isolate", "n [reset]", "cut from all; with reset, all notice at once", do_isolate },
 	{ "reset", "Np", "this end fails; the other one is half open", do_reset },
@@ -956,7 +1011,7 @@ static const struct verb verbs[] = {
 	{ "heal", "", "undo all cuts, and boot all nodes", do_heal },
 	{ "fail", "nv# [read] [write] [flush] [meta]", "so many of the next such requests", do_fail },
 	{ "hang", "n#", "the disks, for ms", do_hang },
-	{ "nomem", "##", "per cent of allocations fail, for ms", do_nomem },
+	{ "nomem", "## [rescuer]", "per cent of allocations fail, for ms; rescuer: each workqueue runs one item at a time", do_nomem },
 	{ "hostile", "#", "draw some types of packets; so many of 1000 of those are mutated", do_hostile },
 };
 

@@ -85,6 +85,7 @@ struct node {
 	struct life *life;		/* NULL while the power is off */
 	struct view view;
 	struct replica vol[VOLUMES];
+	unsigned int stale_roles;	/* see packet_check_role() */
 };
 
 /* One boot of a node. After a crash it lingers, cut off from everything, until it is torn down. */
@@ -151,7 +152,7 @@ struct world {
 	struct drbd_peer_device_conf peer_conf;
 	u64 net_latency, net_buffer, disk_latency, helper_latency;
 	u64 max_protocol;		/* each node takes its peers for no newer than this */
-	bool day0, torn, overlap, reckless, partial_mesh;
+	bool day0, torn, lossy, overlap, reckless, partial_mesh;
 	int hostile;			/* packets of 1000 that are mutated */
 	int nomem;			/* allocations of 100 that fail */
 	u64 nomem_until;

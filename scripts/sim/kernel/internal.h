@@ -19,7 +19,6 @@ void *sim_map(unsigned long address, size_t size, bool huge);
 #define SIM_STACKS_START	SIM_MEMORY_END
 #define SIM_STACKS_SIZE		(2UL * SZ_1G)
 
-extern struct sim_config sim_config;
 extern struct list_head sim_tasks;
 /* While positive, preemption points do nothing. */
 extern unsigned int sim_no_preempt;

@@ -24,6 +24,8 @@
  * @fatal: a WARN, a broken rule of the kernel, a deadlock, a livelock, a signal
  *   or a sanitizer report; the process exits with SIM_EXIT_FATAL afterwards
  * @quiet: do not print that message and the threads to stderr
+ * @rescuer_until: until then, a WQ_MEM_RECLAIM workqueue runs one item at a
+ *   time, as when there is no memory for workers
  */
 struct sim_config {
 	u64 seed;
@@ -33,7 +35,10 @@ struct sim_config {
 	bool (*fail_alloc)(size_t size, gfp_t gfp);
 	void (*fatal)(const char *message);
 	bool quiet;
+	u64 rescuer_until;
 };
+
+extern struct sim_config sim_config;
 
 #define SIM_EXIT_FATAL	3
 
@@ -61,6 +66,9 @@ void sim_unload_driver(void);
 int sim_set_param(const char *name, const char *value);
 /* Use instead of _exit(): flushes stdio and the coverage counters. */
 void __noreturn sim_exit(int status);
+
+/* No workqueue starts more threads than this, whatever its max_active. */
+extern u64 sim_max_workers;
 
 /* Independent random streams; usable before sim_boot(). */
 struct sim_rng {

@@ -7,6 +7,8 @@
 
 #include "internal.h"
 
+u64 sim_max_workers = WQ_UNBOUND_MAX_ACTIVE;
+
 /* Never freed, as a work item remembers its last workqueue. */
 struct workqueue_struct {
 	char name[48];
@@ -126,6 +128,9 @@ static struct work_struct *next_work(struct workqueue_struct *wq)
 {
 	struct work_struct *work;
 
+	if (wq->flags & WQ_MEM_RECLAIM && !list_empty(&wq->busy) &&
+	    sim_now() < sim_config.rescuer_until)
+		return NULL;
 	list_for_each_entry(work, &wq->queued, entry)
 		if (!worker_running(wq, work))
 			return work;
@@ -222,7 +227,7 @@ static void enqueue_work(struct workqueue_struct *wq, struct work_struct *work)
 		return;
 	if (!hlist_empty(&wq->idle.tasks))
 		sim_wake_one(&wq->idle);
-	else if (wq->nr_workers < wq->max_active)
+	else if (wq->nr_workers < min_t(u64, wq->max_active, sim_max_workers))
 		add_worker(wq);
 }
 

@@ -51,6 +51,7 @@ struct delayed_work {
 };
 
 extern struct workqueue_struct *system_percpu_wq, *system_dfl_wq;
+#define system_dfl_long_wq system_dfl_wq
 
 struct workqueue_struct *__printf(1, 4)
 alloc_workqueue(const char *name, unsigned int flags, int max_active, ...);
