@@ -419,7 +419,7 @@ static void drbd_peer_req_queue_discard(struct drbd_peer_req *req)
 	}
 }
 
-/* Complete a discard, and let the next one take its place. */
+/* Complete a discard, and start the next queued one. */
 static void drbd_peer_req_discard_done(struct drbd_peer_req *req, bool failed)
 {
 	struct drbd_connection *conn = req->pd->conn;

@@ -471,8 +471,8 @@ void drbd_release_flushes(struct drbd_resource *res)
 		if (!drbd_epoch_reached(unstable, req->epoch))
 			break;
 		/*
-		 * A lost peer may have been given up, as when another volume
-		 * fails its I/O. It can take over until it is left behind.
+		 * Requests for a lost peer are cancelled when another volume
+		 * fails its I/O. That peer can take over until the new UUID.
 		 */
 		if (io->suspended && !io->error &&
 		    (!io->accessible ||

@@ -8,8 +8,8 @@
  * The receiver must not wait for room on the data stream, nor for a lock whose
  * holder does: the receiver of the peer may be doing the same. So a packet that
  * cannot be sent at once is copied to a backlog, which acts as an extension of
- * the socket buffer. Whoever locks the stream next sends the backlog first.
- * Usually that is the sender thread.
+ * the socket buffer. drbd_send_begin() sends the backlog before any other
+ * packet, usually in the sender thread.
  */
 
 #include <linux/sizes.h>

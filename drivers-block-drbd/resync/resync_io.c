@@ -68,8 +68,8 @@ static void drbd_rs_work_fn(struct work_struct *work)
 }
 
 /*
- * Nobody may wait for the reserve. It takes the receiver and the resync work to
- * end the requests that hold it.
+ * Does not wait for rs_pool, and returns NULL instead. The callers are the
+ * receiver and the resync work, which have to run to refill that mempool.
  */
 struct drbd_rs *drbd_rs_alloc(void)
 {

@@ -127,7 +127,7 @@ struct drbd_incoming {
 	struct list_head held;	/* writes that wait for an earlier epoch */
 	struct list_head ready;	/* writes to be submitted */
 	u32 discarding;		/* discards that have a work item */
-	struct list_head discards; /* those that wait for their turn */
+	struct list_head discards; /* queued beyond MAX_DISCARDS */
 	struct list_head recv_acks; /* writes that are owed a P_RECV_ACK */
 	struct llist_head done;	/* completed by the disk; lockless */
 	mempool_t pool;		/* of struct drbd_peer_req */
@@ -346,7 +346,7 @@ struct drbd_resync {
 	/* when the first was held or the last discard started, in jiffies */
 	unsigned long held_since;
 	u32 discarding;		/* target: discards that have a work item */
-	struct list_head discards; /* those that wait for their turn */
+	struct list_head discards; /* queued beyond MAX_DISCARDS */
 	/* the held requests of the range that can still grow, if known */
 	struct drbd_rs *open_first, *open_last;
 	u32 open_nr;
