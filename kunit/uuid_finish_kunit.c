@@ -55,6 +55,12 @@ static void finish_obsolete_test(struct kunit *test)
 	f->ids.slots[2].uuid = B;
 	f->env.owed = BIT(3);
 	f->env.role = DRBD_ROLE_SECONDARY;
+	/* Without a Primary, a recheck compares the blocks if it can. */
+	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), 0);
+	f->env.peer[1].disk = DRBD_D_CONSISTENT;
+	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), 0);
+	f->env.peer[1].disk = DRBD_D_UP_TO_DATE;
+	f->env.peer[1].proto = 119;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), BIT(1));
 	/* An absent node may lack a write that has failed on a connected Primary. */
 	add_peer(f, 4, DRBD_D_UNKNOWN, DRBD_R_OFF);
@@ -467,6 +473,11 @@ static void finish_older_test(struct kunit *test)
 	drbd_uuid_detect_finished(&f->ids, &f->env, 1, 0, &moves);
 	KUNIT_EXPECT_EQ(test, moves.changed, 0);
 	f->view[1].flags = 0;
+	/* Nor is a slot used that waits for the bits of an earlier copy. */
+	f->ids.slots[1].flags |= DRBD_MDF_PEER_FULL_SYNC;
+	drbd_uuid_detect_finished(&f->ids, &f->env, 1, 0, &moves);
+	KUNIT_EXPECT_EQ(test, moves.changed, 0);
+	f->ids.slots[1].flags &= ~DRBD_MDF_PEER_FULL_SYNC;
 	drbd_uuid_detect_finished(&f->ids, &f->env, 1, 0, &moves);
 	KUNIT_EXPECT_EQ(test, moves.changed, 0x14ULL);
 	KUNIT_EXPECT_EQ(test, moves.clear, 0);

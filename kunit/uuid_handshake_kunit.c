@@ -732,6 +732,24 @@ static void handshake_now_crashed_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, r.reconnect);
 }
 
+/* The would-be target has no bits, but only because it has resynced the peer. */
+static void handshake_now_partial_test(struct kunit *test)
+{
+	const struct hs_row hs = { .self = XA, .disk = { OUT, UTD } };
+	struct drbd_handshake *h = make_handshake(test, &hs);
+	struct drbd_compare_now r;
+
+	h->c.connecting = false;
+	h->partial = ~drbd_node_mask(h->c.peer);
+	drbd_uuid_compare_now(h, DRBD_COMPARE_AFTER_UNSTABLE, &r);
+	KUNIT_EXPECT_FALSE(test, r.reconnect);
+	KUNIT_EXPECT_EQ(test, r.repl, WFT);
+	h->partial = drbd_node_mask(h->c.peer);
+	drbd_uuid_compare_now(h, DRBD_COMPARE_AFTER_UNSTABLE, &r);
+	KUNIT_EXPECT_TRUE(test, r.reconnect);
+	KUNIT_EXPECT_EQ(test, r.repl, OFF);
+}
+
 /* Protocol A with a crashed Primary: once connected, disk states win. */
 static void handshake_asked_crashed_test(struct kunit *test)
 {
@@ -930,6 +948,7 @@ static struct kunit_case handshake_cases[] = {
 	KUNIT_CASE(handshake_take_disk_test),
 	KUNIT_CASE(handshake_asked_test),
 	KUNIT_CASE(handshake_now_crashed_test),
+	KUNIT_CASE(handshake_now_partial_test),
 	KUNIT_CASE(handshake_asked_crashed_test),
 	KUNIT_CASE(handshake_now_bitmap_test),
 	KUNIT_CASE(handshake_answer_test),

@@ -334,7 +334,7 @@ static void source_may_upgrade_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_uuid_pick_source(&f->ids, &f->env, 0), DRBD_NO_NODE);
 }
 
-/* Node 1 has A, and the Primary 2 without a disk has gone on to B. */
+/* Node 1 has A, and the Primary 2 has gone on to B. */
 static void source_lags_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, A);
@@ -349,6 +349,10 @@ static void source_lags_test(struct kunit *test)
 	f->env.peer[2].role = DRBD_ROLE_PRIMARY;
 	KUNIT_EXPECT_TRUE(test, drbd_uuid_peer_lags(&f->env, 1));
 	KUNIT_EXPECT_EQ(test, drbd_uuid_pick_source(&f->ids, &f->env, 0), DRBD_NO_NODE);
+	f->env.peer[2].disk = DRBD_D_UP_TO_DATE;
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_peer_lags(&f->env, 1));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_peer_lags(&f->env, 2));
+	f->env.peer[2].disk = DRBD_D_DISKLESS;
 	/* It reports a later generation before the Primary does. */
 	f->view[1].current_uuid = C;
 	f->view[1].history[0] = B;

@@ -63,6 +63,7 @@ void drbd_cpus_apply(struct drbd_resource *res, struct task_struct *task);
 
 int drbd_netns_init(void);
 void drbd_netns_exit(void);
+bool drbd_netns_gone(struct drbd_connection *conn);
 
 int drbd_path_add(struct drbd_cmd *cmd, struct drbd_connection *conn,
 		  const struct drbd_path_addrs *ends);

@@ -331,7 +331,7 @@ static int drbd_receiver_thread(void *arg)
 		connects = conn->connects;
 		spin_unlock_irq(&conn->res->st.lock);
 		/* Either we see the namespace exit, or it waits for the bit. */
-		if (IS_ERR(READ_ONCE(conn->net)))
+		if (drbd_netns_gone(conn))
 			drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
 		if (drbd_conn_cstate(conn) != DRBD_C_CONNECTING)
 			drbd_transport_abort(conn->transport);

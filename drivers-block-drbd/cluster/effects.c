@@ -488,8 +488,8 @@ static void drbd_peer_device_effect(struct drbd_peer_device *pd,
 		if (e->arg == DRBD_EFFECT_GOT_STABLE &&
 		    !drbd_leave_bits_to_recheck(pd, snap))
 			drbd_prepare_got_stable(pd);
-		drbd_send_uuids(pd, e->arg == DRBD_EFFECT_GOT_STABLE ?
-				    DRBD_UUID_FLAG_GOT_STABLE : 0);
+		drbd_send_uuids_after_oos(pd, e->arg == DRBD_EFFECT_GOT_STABLE ?
+					  DRBD_UUID_FLAG_GOT_STABLE : 0);
 		break;
 	case DRBD_DO_SEND_SIZES:
 		drbd_send_sizes(pd, 0);

@@ -49,12 +49,11 @@ void drbd_handshake_reset(struct drbd_connection *conn)
 	struct drbd_peer_device *pd;
 	unsigned long i;
 
-	spin_lock_irq(&conn->res->st.lock);
+	guard(spinlock_irq)(&conn->res->st.lock);
 	xa_for_each(&conn->peer_devices, i, pd)
 		drbd_handshake_reset_volume(pd);
 	conn->hs = (struct drbd_twopc_handshake) {};
 	conn->reconcile.answered = 0;
-	spin_unlock_irq(&conn->res->st.lock);
 }
 
 /* Start a handshake, as initiator or target of the connect transaction. */
@@ -267,6 +266,7 @@ void drbd_connect_commit(struct drbd_connection *conn)
 	xa_for_each(&conn->peer_devices, i, pd) {
 		pd->notified = 0;
 		pd->detect_due = pd->hs_state && !drbd_conn_is_84(conn);
+		pd->dev->outdated &= !drbd_state_fencing_ends(&st->s);
 		drbd_doubt_absent_nodes(pd);
 	}
 	xa_for_each(&conn->res->connections, i, other)
@@ -750,7 +750,7 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 	struct drbd_states *st = &dev->res->st;
 	bool io_error = dev->res->opts.on_no_quorum == DRBD_NO_DATA_IO_ERROR;
 	enum drbd_exposed_result result;
-	bool can_replay, reverted, relabel = false;
+	bool can_replay, reverted;
 	struct drbd_uuid_env env;
 
 	spin_lock_irq(&st->lock);
@@ -769,6 +769,7 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 		   drbd_exposed_revert(pd, &env);
 	switch (reverted ? DRBD_EXPOSED_RETRY : result) {
 	case DRBD_EXPOSED_SAME:
+	case DRBD_EXPOSED_RELABEL:
 		break;
 	case DRBD_EXPOSED_ADOPT:
 		drbd_uuid_set_exposed(&dev->uuids, pd->uuids.current_uuid,
@@ -785,9 +786,6 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 					       &dev->exposed, io_error))
 			pd->hs_disk = DRBD_D_CONSISTENT;
 		break;
-	case DRBD_EXPOSED_RELABEL:
-		relabel = true;
-		break;
 	case DRBD_EXPOSED_DISCONNECT:
 		/* The UUIDs of other peers may show that it is merely older. */
 		drbd_add_last_peer_uuids(dev, &env);
@@ -796,15 +794,19 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 			pd->hs_disk = DRBD_D_OUTDATED;
 			break;
 		}
-		drbd_err(pd, "has current UUID %016llX, but we need %016llX\n",
-			 pd->uuids.current_uuid, dev->uuids.exposed);
+		if (!drbd_handshake_log_suppressed(pd->conn))
+			drbd_err(pd, "has current UUID %016llX, but we need %016llX\n",
+				 pd->uuids.current_uuid, dev->uuids.exposed);
+		/* A minority may yet give up an unused UUID, so wait for it. */
+		pd->conn->hs.retry |= st->s.quorum_on && !pd->state.quorum &&
+				      drbd_req_state(dev)->old.have_quorum;
 		pd->conn->hs.disconnect = true;
 		break;
 	}
 	spin_unlock_irq(&st->lock);
 	if (reverted || result == DRBD_EXPOSED_ADOPT)
 		drbd_uuids_reevaluate_state(pd, true);
-	return relabel;
+	return result == DRBD_EXPOSED_RELABEL;
 }
 
 /* Will connecting to this diskless peer outdate our disk? */

@@ -641,7 +641,9 @@ bool drbd_uuid_superseded(const struct drbd_uuids *ids, enum drbd_disk disk,
 /*
  * An apparent split brain after an unstable period: the UpToDate node has all
  * the data. But without quorum, a crashed Primary or a node with bits set may
- * have writes that no other node has. Returns false then, or if both are good.
+ * have writes that no other node has. So may one that has cleared bits in a
+ * resync to the peer, as a third node may have overwritten the peer since.
+ * Returns false then, or if both are good.
  */
 static bool resolve_after_unstable(const struct drbd_handshake *h,
 				   struct drbd_uuid_decision *d)
@@ -656,7 +658,7 @@ static bool resolve_after_unstable(const struct drbd_handshake *h,
 	if (h->peer_disk == DRBD_D_UP_TO_DATE) {
 		d->strategy = DRBD_TARGET_USE_BITMAP;
 		loser = h->c.flags;
-		bits = h->c.comm.bits;
+		bits = h->c.comm.bits || h->partial & drbd_node_mask(h->c.peer);
 		quorum &= !generation_may_be_used(h);
 	} else if (h->disk == DRBD_D_UP_TO_DATE) {
 		d->strategy = DRBD_SOURCE_USE_BITMAP;

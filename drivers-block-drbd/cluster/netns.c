@@ -169,7 +169,8 @@ static bool drbd_netns_disconnect_all(struct net *net)
 	return any;
 }
 
-static bool drbd_netns_gone(struct drbd_connection *conn)
+/* Has the network namespace of @conn begun to exit? */
+bool drbd_netns_gone(struct drbd_connection *conn)
 {
 	return IS_ERR(READ_ONCE(conn->net));
 }

@@ -107,6 +107,8 @@ static int drbd_invalidate_start_resync(struct drbd_cmd *cmd,
  * a Primary peer with a disk, or a peer that has sent us P_OUT_OF_SYNC, or else
  * this node, which has the bits. Returns Established for no resync: if that is
  * a third node, a Primary would be the target, or the current UUIDs differ.
+ * Only a Primary source may be in a later generation, as the UUIDs are not
+ * compared again before its demotion.
  */
 static enum drbd_repl drbd_resync_differing_repl(struct drbd_peer_device *pd)
 {
@@ -114,11 +116,11 @@ static enum drbd_repl drbd_resync_differing_repl(struct drbd_peer_device *pd)
 	const struct drbd_state_vector *s = &dev->res->st.s;
 	int d = drbd_states_dev(&dev->res->st, dev->volume);
 	u64 peer = drbd_node_mask(pd->conn->node_id);
+	u64 uuid = dev->uuids.current_uuid;
 	u64 primaries = 0, newer = 0;
 	unsigned int c;
 
-	if (!pd->resync.recheck.differs || !drbd_recheck_allowed(pd) ||
-	    !drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.current_uuid))
+	if (!pd->resync.recheck.differs || !drbd_recheck_allowed(pd))
 		return DRBD_R_ESTABLISHED;
 	for (c = 0; c < s->nconn; c++) {
 		int node = s->conn[c].node_id;
@@ -131,6 +133,9 @@ static enum drbd_repl drbd_resync_differing_repl(struct drbd_peer_device *pd)
 		    drbd_volume_out_of_sync(dev, node))
 			newer |= drbd_node_mask(node);
 	}
+	if (!drbd_uuid_equal(pd->uuids.current_uuid, uuid) &&
+	    !(primaries & peer && drbd_peer_has_uuid(&pd->uuids, uuid)))
+		return DRBD_R_ESTABLISHED;
 	if (!primaries && !newer)
 		return DRBD_R_WF_BITMAP_S;
 	return (primaries ?: newer) & peer && s->old.role != DRBD_ROLE_PRIMARY ?

@@ -297,8 +297,12 @@ static bool drbd_role_prepare_attempt(struct drbd_resource *res, bool primary)
 	if (!primary) {
 		scoped_guard(spinlock_irq, &res->st.lock)
 			drbd_senders_close_epoch(res);
-		return !wait_event_interruptible(res->st.wait,
-						 drbd_demote_writes_drained(res));
+		if (wait_event_interruptible(res->st.wait,
+					     drbd_demote_writes_drained(res)))
+			return false;
+		/* A sync source needs the peer ack before it becomes stable. */
+		drbd_send_peer_ack(res);
+		return true;
 	}
 	if (!drbd_ping_peers(res))
 		return false;

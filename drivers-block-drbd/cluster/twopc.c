@@ -743,12 +743,12 @@ static void drbd_twopc_run_actions(struct drbd_resource *res,
 	lockdep_assert_held(&cl->mutex);
 	if (role)
 		mutex_lock(&cl->role_mutex);
-	WRITE_ONCE(cl->actor, current);
+	WRITE_ONCE(cl->action_task, current);
 	do {
 		for (i = 0; i < cl->acts.n; i++)
 			drbd_twopc_run_action(res, &cl->acts.action[i], f);
 	} while (drbd_twopc_next_actions(res, f));
-	WRITE_ONCE(cl->actor, NULL);
+	WRITE_ONCE(cl->action_task, NULL);
 	if (role)
 		mutex_unlock(&cl->role_mutex);
 }

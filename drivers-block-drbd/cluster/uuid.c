@@ -159,7 +159,9 @@ static void drbd_set_peer_up_to_date(struct drbd_peer_device *pd)
  * A disk that is not UpToDate ignores the new UUID of a diskless Primary. If
  * all did, distrust_peer() would keep them Consistent on that node for good,
  * even after its demotion. So revert the exposed UUID, and accept the reported
- * disk states. Returns the mask of the peers that a Primary must send UUIDs to.
+ * disk states. A Secondary may also have followed another peer to the UUID of a
+ * distrusted one. Returns the mask of the peers that a Primary must send UUIDs
+ * to.
  */
 static noinline_for_stack u64
 drbd_trust_peers_again(struct drbd_peer_device *pd, bool exposed)
@@ -173,8 +175,10 @@ drbd_trust_peers_again(struct drbd_peer_device *pd, bool exposed)
 
 	drbd_volume_uuid_env(dev, &env);
 	if (env.disk != DRBD_D_DISKLESS ||
-	    (env.role == DRBD_ROLE_PRIMARY && drbd_io_state(dev)->accessible) ||
-	    !(exposed || drbd_exposed_revert(pd, &env)))
+	    (env.role == DRBD_ROLE_PRIMARY && drbd_io_state(dev)->accessible))
+		return 0;
+	exposed = exposed || drbd_exposed_revert(pd, &env);
+	if (!exposed && env.role == DRBD_ROLE_PRIMARY)
 		return 0;
 	st->ops->refresh(st);
 	xa_for_each(&dev->res->connections, n, conn) {
@@ -188,7 +192,8 @@ drbd_trust_peers_again(struct drbd_peer_device *pd, bool exposed)
 		    (pd->state.disk == DRBD_D_CONSISTENT ||
 		     pd->state.disk == DRBD_D_OUTDATED))
 			drbd_transport_abort(conn->transport);
-		if (env.peer[n].disk == DRBD_D_CONSISTENT &&
+		if ((exposed || same & drbd_node_mask(n)) &&
+		    env.peer[n].disk == DRBD_D_CONSISTENT &&
 		    pd->state.disk == DRBD_D_UP_TO_DATE)
 			drbd_states_pd(st, n, dev->volume)->new.disk =
 				DRBD_D_UP_TO_DATE;
@@ -490,6 +495,7 @@ static void drbd_detect_finished_resyncs(struct drbd_peer_device *pd)
 				  drbd_bm_partial_nodes(dev), moves);
 	dev->md_dirty |= moves->changed || moves->clear;
 	drbd_bm_mark_obsolete(dev, moves->obsolete | moves->clear);
+	drbd_bm_mark_copies(dev, moves, true);
 	for (i = 0; i < DRBD_NODES; i++) {
 		if (!(moves->changed & drbd_node_mask(i)))
 			continue;
@@ -552,6 +558,22 @@ static bool drbd_recheck_suffices(struct drbd_peer_device *pd,
 }
 
 /*
+ * Has the peer stayed up while this Secondary restarted? With protocol C, it
+ * then has all completed writes of this generation, and must stay UpToDate.
+ * DRBD_UUID_FLAG_CRASHED_PRIMARY makes such a peer the source.
+ */
+static bool drbd_peer_outlived_us(struct drbd_peer_device *pd,
+				  const struct drbd_uuid_env *env)
+{
+	return pd->conn->conf.wire_protocol == DRBD_PROTOCOL_C &&
+	       env->role == DRBD_ROLE_SECONDARY && drbd_uuid_stable(env) &&
+	       pd->state.disk == DRBD_D_UP_TO_DATE &&
+	       pd->uuids.flags & DRBD_UUID_FLAG_RECONNECT &&
+	       !test_bit(DRBD_CONN_RECONNECT, &pd->conn->flags) &&
+	       !drbd_req_state(pd->dev)->old.primary_lost_quorum;
+}
+
+/*
  * A sync target reports the current UUID of its source, and the peer can only
  * tell by our bitmap UUID for it what the disk really has. If the peer's bitmap
  * starts at our real generation, name that one instead of an older one that
@@ -581,9 +603,9 @@ static bool drbd_name_real_generation(struct drbd_peer_device *pd)
  * The UUID flags are sent before those of the peer are known, which may show
  * that our bits are no reason to be the source (see drbd_uuid_own_flags()): a
  * crashed Primary brings its own resync, bits from before our start must not
- * win a tie, and two copies of the same Primary's disk are equal. Or they show
- * that a claim is missing. Returns true if the handshake must be repeated with
- * other flags or another bitmap UUID.
+ * win a tie or against a peer that stayed up, and two copies of the same
+ * Primary's disk are equal. Or they show that a claim is missing. Returns true
+ * if the handshake must be repeated with other flags or another bitmap UUID.
  */
 bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 {
@@ -629,6 +651,10 @@ bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 		/* Or the next write would set a bit before the retry. */
 		if (!dev->left_out)
 			dev->forgotten &= ~drbd_node_mask(node);
+	} else if (dev->synced & drbd_node_mask(node) &&
+		   drbd_peer_outlived_us(pd, &env)) {
+		dev->synced &= ~drbd_node_mask(node);
+		dev->crash_owed |= drbd_node_mask(node);
 	}
 	return flags != drbd_volume_uuid_flags(pd);
 }

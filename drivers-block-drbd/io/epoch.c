@@ -94,7 +94,7 @@ static void drbd_handle_flush_error(struct drbd_peer_device *pd, int err)
 			 (inconsistent && !drbd_incoming_connected(pd->conn));
 	}
 	if (target)
-		drbd_handle_resync_flush_error(dev);
+		drbd_handle_lost_cache(dev);
 	else
 		drbd_handle_io_error(dev);
 	drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
@@ -600,10 +600,21 @@ static void drbd_out_of_sync_job_run(struct drbd_connection *conn,
 	const union drbd_wire_body body = {
 		.block = { .sector = oos->sector, .blksize = oos->bytes },
 	};
+	struct drbd_resync *r = &oos->pd->resync;
+	bool uuids_due = false;
+	u64 flags = 0;
 
 	if (!cancel)
 		drbd_send_packet(conn, DRBD_P_OUT_OF_SYNC,
 				 oos->pd->dev->volume, &body, NULL, 0);
+	spin_lock_irq(&conn->res->st.lock);
+	if (!--r->oos_queued) {
+		swap(uuids_due, r->uuids_due);
+		swap(flags, r->uuids_due_flags);
+	}
+	spin_unlock_irq(&conn->res->st.lock);
+	if (uuids_due && !cancel)
+		drbd_send_uuids(oos->pd, flags);
 	drbd_peer_device_put(oos->pd);
 	mempool_free(oos, &oos_pool);
 }
@@ -616,10 +627,34 @@ void drbd_out_of_sync_queue(struct drbd_out_of_sync_job *oos,
 		.job.run = drbd_out_of_sync_job_run, .pd = pd,
 		.sector = sector, .bytes = bytes,
 	};
-	if (drbd_sender_queue(pd->conn, &oos->job))
-		kref_get(&pd->refs);
-	else
+	if (!drbd_sender_queue(pd->conn, &oos->job)) {
 		mempool_free(oos, &oos_pool);
+		return;
+	}
+	kref_get(&pd->refs);
+	pd->resync.oos_queued++;
+}
+
+/*
+ * Like drbd_send_uuids(). But once a sync target learns that we are stable, it
+ * expects no more P_OUT_OF_SYNC, so that report must not overtake queued ones.
+ */
+void drbd_send_uuids_after_oos(struct drbd_peer_device *pd, u64 flags)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	struct drbd_resync *r = &pd->resync;
+
+	scoped_guard(spinlock_irq, &st->lock) {
+		int d = drbd_states_dev(st, pd->dev->volume);
+
+		if (r->oos_queued && drbd_repl_is_source(drbd_pd_repl(pd)) &&
+		    drbd_state_device_stable(&st->s, d, DRBD_OLD)) {
+			r->uuids_due = true;
+			r->uuids_due_flags |= flags;
+			return;
+		}
+	}
+	drbd_send_uuids(pd, flags);
 }
 
 /* Queue P_OUT_OF_SYNC. If that fails, force a reconnect instead. */
@@ -721,7 +756,9 @@ static void drbd_peer_req_update_bitmap(struct drbd_peer_req *req, bool acked,
 
 		cache->dev = dev;
 		cache->write = write;
-		drbd_bm_mark_partial_nodes(dev, nodes);
+		/* Without a peer ack, only the sender's slot gets no bit. */
+		drbd_bm_mark_partial_nodes(dev, nodes ?:
+					   drbd_node_mask(write.sender));
 		if (acked) {
 			drbd_note_left_out(dev, nodes);
 			drbd_compare_left_out(dev, nodes);

@@ -304,6 +304,13 @@ enum drbd_peer_req_stage {
 	DRBD_PEER_REQ_WAIT_PEER_ACK,	/* acknowledged; waits for P_PEER_ACK */
 };
 
+/*
+ * Discards that a connection, or a resync, runs at a time. Each occupies a
+ * worker until it completes, and the workqueues are shared by all resources.
+ * Without a limit, one hung disk could take all their workers.
+ */
+#define DRBD_MAX_DISCARDS	16
+
 /* A write received from a peer */
 struct drbd_peer_req {
 	enum drbd_peer_req_stage stage;
@@ -411,6 +418,7 @@ void drbd_out_of_sync_pool_exit(void);
 struct drbd_out_of_sync_job *drbd_out_of_sync_alloc(gfp_t gfp);
 void drbd_out_of_sync_queue(struct drbd_out_of_sync_job *oos,
 			    struct drbd_peer_device *pd, u64 sector, u32 bytes);
+void drbd_send_uuids_after_oos(struct drbd_peer_device *pd, u64 flags);
 int drbd_got_peer_ack(struct drbd_connection *conn, u32 number, int volume,
 		      const union drbd_wire_body *body);
 void drbd_peer_writes_forget(struct drbd_device *dev);

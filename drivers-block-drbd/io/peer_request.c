@@ -180,12 +180,6 @@ static int drbd_seq_wait(struct drbd_peer_device *pd, u32 seq)
 /* The receiver waits at this many writes; far above any max-epoch-size. */
 #define MAX_WRITES	65536
 
-/*
- * Each discard occupies a worker until it completes. Without a limit for each
- * connection, one hung disk could take all those of write_wq.
- */
-#define MAX_DISCARDS	16
-
 /* A batch ends at this size; a write counts as at least BATCH_MIN_BYTES. */
 #define BATCH_BYTES	SZ_128K
 #define BATCH_MIN_BYTES	SZ_4K
@@ -411,7 +405,7 @@ static void drbd_peer_req_queue_discard(struct drbd_peer_req *req)
 	struct drbd_incoming *in = &req->pd->conn->in;
 
 	guard(spinlock_irq)(&req->pd->conn->res->st.lock);
-	if (in->discarding < MAX_DISCARDS) {
+	if (in->discarding < DRBD_MAX_DISCARDS) {
 		in->discarding++;
 		queue_work(write_wq, &req->work);
 	} else {

@@ -23,6 +23,7 @@
 struct drbd_peer_read {
 	struct drbd_send_work job;	/* also links &drbd_incoming.starved */
 	struct work_struct work;	/* submits it after waiting there */
+	refcount_t refs;		/* the connection, and @work */
 	struct drbd_peer_device *pd;
 	struct bio *bio;
 	u64 id;				/* the peer's block_id */
@@ -51,6 +52,12 @@ void drbd_peer_read_exit(void)
 {
 	destroy_workqueue(read_wq);
 	mempool_destroy(read_pool);
+}
+
+static void drbd_peer_read_put(struct drbd_peer_read *rd)
+{
+	if (refcount_dec_and_test(&rd->refs))
+		mempool_free(rd, read_pool);
 }
 
 static void drbd_peer_read_done(struct drbd_peer_read *rd)
@@ -108,7 +115,7 @@ static void drbd_peer_read_reply_job(struct drbd_connection *conn,
 		rd->pd->sent += rd->bytes >> SECTOR_SHIFT;
 	drbd_peer_read_done(rd);
 	spin_unlock_irq(&conn->res->st.lock);
-	mempool_free(rd, read_pool);
+	drbd_peer_read_put(rd);
 }
 
 /* A read that has a bio also holds a disk reference. */
@@ -135,7 +142,7 @@ static void drbd_peer_read_queue_reply(struct drbd_peer_read *rd)
 		return;
 	if (bio)
 		drbd_payload_free(bio);
-	mempool_free(rd, read_pool);
+	drbd_peer_read_put(rd);
 }
 
 static void drbd_peer_read_endio(struct bio *bio)
@@ -190,11 +197,17 @@ static void drbd_peer_read_submit_work(struct work_struct *work)
 	struct drbd_peer_read *rd =
 		container_of(work, struct drbd_peer_read, work);
 
+	/*
+	 * If the disk hangs, @rd completes early. Keep its memory, or the next
+	 * work item at that address would wait for this one to return.
+	 */
+	refcount_inc(&rd->refs);
 	rd->failed = !drbd_peer_read_get_ldev(rd->pd);
 	if (rd->failed)
 		drbd_peer_read_queue_reply(rd);
 	else
 		drbd_peer_read_submit(rd);
+	drbd_peer_read_put(rd);
 }
 
 /*
@@ -213,6 +226,7 @@ static void drbd_peer_read_start(struct drbd_peer_device *pd,
 	*rd = (struct drbd_peer_read) {
 		.job.run = drbd_peer_read_reply_job, .pd = pd,
 		.id = w->block_id, .sector = w->sector, .bytes = w->blksize,
+		.refs = REFCOUNT_INIT(1),
 	};
 	INIT_WORK(&rd->work, drbd_peer_read_submit_work);
 	spin_lock_irq(&pd->conn->res->st.lock);

@@ -283,7 +283,7 @@ static bool drbd_req_peer_acked(struct drbd_req *req)
 /*
  * Has a disk missed this write while no new current UUID records that yet?
  * After a crash, it could be the source of a resync that undoes the write, so
- * the write is restarted. A failed discard is exempt: it promises nothing.
+ * the write is restarted. A discard promises nothing, so it only needs quorum.
  * See also drbd_req_retry_later() and drbd_target_unaware().
  *
  * The other peers must have the new UUID too, or they could form a quorum with
@@ -299,8 +299,9 @@ static bool drbd_req_untracked(struct drbd_req *req,
 	struct drbd_state_dev *sd;
 	int node;
 
+	/* It may have been thawed only because another volume fails its I/O. */
 	if ((req->op & REQ_OP_MASK) == REQ_OP_DISCARD)
-		return false;
+		return io->suspended && !io->quorate;
 	/* The disk was attached since, and its sync source may lack it. */
 	if (io->disk == DRBD_D_UP_TO_DATE && !(req->r.state & local))
 		return true;

@@ -274,7 +274,7 @@ static void drbd_bm_slot_copy_recheck(struct drbd_device *dev,
 
 /*
  * Clear and copy bitmap slots to match a change of the bitmap UUIDs. The caller
- * has marked those to clear as obsolete.
+ * has marked those to clear as obsolete, and the copies as pending.
  *
  * A third node may be wrong about the generation of a peer. After a crash, that
  * peer would match the old bitmap UUID and get the wrong blocks. So bits are
@@ -292,7 +292,11 @@ void drbd_volume_move_bitmaps(struct drbd_device *dev,
 		drbd_bm_slot_merge(dev,
 				   slots[moves->copies[i].from].bitmap_index,
 				   slots[moves->copies[i].to].bitmap_index);
-	if (!drbd_bitmap_write(dev) || drbd_md_sync(dev))
+	if (!drbd_bitmap_write(dev))
+		goto out;
+	scoped_guard(spinlock_irq, &dev->res->st.lock)
+		drbd_bm_mark_copies(dev, moves, false);
+	if (drbd_md_sync(dev))
 		goto out;
 	for (i = 0; i < DRBD_NODES; i++) {
 		if (moves->clear & drbd_node_mask(i))
@@ -386,6 +390,26 @@ static void drbd_set_peer_flags(struct drbd_device *dev, int node, u32 flags)
 	if (d >= 0)
 		dev->res->st.s.dev[d].slot_flags[node] = flags;
 	dev->md_dirty = true;
+}
+
+/*
+ * A superblock can be written at any time, also by a detach. So a slot that has
+ * got the UUID of another one has DRBD_MDF_PEER_FULL_SYNC while its bits are
+ * @pending. An attach that finds this flag sets all bits.
+ */
+void drbd_bm_mark_copies(struct drbd_device *dev,
+			 const struct drbd_bitmap_moves *moves, bool pending)
+{
+	int i;
+
+	for (i = 0; i < moves->nr_copies; i++) {
+		int node = moves->copies[i].to;
+		u32 flags = dev->uuids.slots[node].flags;
+
+		drbd_set_peer_flags(dev, node,
+				    pending ? flags | DRBD_MDF_PEER_FULL_SYNC :
+					      flags & ~DRBD_MDF_PEER_FULL_SYNC);
+	}
 }
 
 /*

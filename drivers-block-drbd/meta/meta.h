@@ -205,7 +205,7 @@ void drbd_md_sync_all(struct drbd_resource *res);
 void drbd_write_bitmaps(struct drbd_resource *res);
 void drbd_fail_disk(struct drbd_device *dev);
 void drbd_handle_io_error(struct drbd_device *dev);
-void drbd_handle_resync_flush_error(struct drbd_device *dev);
+void drbd_handle_lost_cache(struct drbd_device *dev);
 void drbd_handle_request_error(struct drbd_device *dev, blk_opf_t opf);
 bool drbd_volume_abort_disk(struct drbd_device *dev);
 void drbd_fail_hung_disk(struct drbd_device *dev);
@@ -244,6 +244,8 @@ void drbd_bm_slot_merge(struct drbd_device *dev, int from, int to);
 
 int drbd_volume_assign_slot(struct drbd_device *dev, int node);
 int drbd_volume_forget_peer(struct drbd_device *dev, int node, u32 keep);
+void drbd_bm_mark_copies(struct drbd_device *dev,
+			 const struct drbd_bitmap_moves *moves, bool pending);
 void drbd_volume_move_bitmaps(struct drbd_device *dev,
 			      const struct drbd_bitmap_moves *moves);
 int drbd_volume_clear_bitmap(struct drbd_device *dev);

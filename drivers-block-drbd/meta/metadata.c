@@ -540,11 +540,11 @@ void drbd_handle_io_error(struct drbd_device *dev)
 }
 
 /*
- * A flush has failed, so resynced blocks may be lost. Only the bitmap on disk
- * still has their bits: leave it as it is, and detach whatever on-io-error
- * says. The caller holds a disk reference. Any context.
+ * A flush has failed, so completed writes may be lost. Only the bitmap on disk
+ * still has the bits of resynced blocks: leave it as it is, and detach whatever
+ * on-io-error says. The caller holds a disk reference. Any context.
  */
-void drbd_handle_resync_flush_error(struct drbd_device *dev)
+void drbd_handle_lost_cache(struct drbd_device *dev)
 {
 	WRITE_ONCE(dev->backing->bitmap_failed, true);
 	drbd_fail_disk(dev);
@@ -559,7 +559,7 @@ void drbd_handle_resync_flush_error(struct drbd_device *dev)
 void drbd_handle_request_error(struct drbd_device *dev, blk_opf_t opf)
 {
 	if (op_is_flush(opf) && bdev_write_cache(drbd_data_bdev(dev->backing)))
-		drbd_handle_resync_flush_error(dev);
+		drbd_handle_lost_cache(dev);
 	else
 		drbd_handle_io_error(dev);
 }

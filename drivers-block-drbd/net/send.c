@@ -432,10 +432,34 @@ int drbd_send_sync_param(struct drbd_peer_device *pd)
 				conn->link.version == 88 ? strlen(alg) + 1 : 0);
 }
 
+/*
+ * Would this peer, which gets none of our writes, take @uuid for its data? An
+ * UpToDate disk of DRBD 9.3 adopts the UUID of a Primary even if it is weak.
+ * Only in a handshake does another UUID make it Consistent instead.
+ */
+static bool drbd_weak_peer_would_adopt(struct drbd_peer_device *pd, u64 uuid)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	const struct drbd_state_pd *sp;
+
+	guard(spinlock_irq)(&st->lock);
+	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	return st->s.old.role == DRBD_ROLE_PRIMARY &&
+	       sp && sp->old.repl >= DRBD_R_ESTABLISHED &&
+	       pd->state.conn >= DRBD_R_ESTABLISHED &&
+	       pd->state.disk == DRBD_D_UP_TO_DATE &&
+	       !drbd_uuid_equal(pd->uuids.current_uuid, uuid);
+}
+
 int drbd_send_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 {
 	union drbd_wire_body body = {};
 
+	if (weak & drbd_node_mask(pd->conn->node_id) &&
+	    drbd_weak_peer_would_adopt(pd, uuid)) {
+		drbd_warn(pd, "is UpToDate with other data; reconnecting\n");
+		return drbd_send_result(pd->conn, -ECONNRESET);
+	}
 	body.uuids.current_uuid = uuid;
 	body.uuids.node_mask = weak;
 	return drbd_send_packet(pd->conn, DRBD_P_CURRENT_UUID, pd->dev->volume,
@@ -449,6 +473,13 @@ static noinline_for_stack bool drbd_device_is_stable(struct drbd_device *dev)
 
 	drbd_volume_uuid_env(dev, &env);
 	return drbd_uuid_stable(&env);
+}
+
+/* Does CRASHED_PRIMARY make us the source whatever the disk states are? */
+static bool drbd_crash_outranks_disks(const struct drbd_connection *conn)
+{
+	return conn->conf.wire_protocol != DRBD_PROTOCOL_C &&
+	       conn->link.version >= 121;
 }
 
 /*
@@ -479,11 +510,12 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 	bool outdated = attach && sd->old.disk == DRBD_D_NEGOTIATING &&
 			!(sd->md_flags & DRBD_MDF_WAS_UP_TO_DATE);
 	/*
-	 * It may send them to get a resync that undoes a failed write: an
-	 * UpToDate peer wins by its disk state, and becomes the source.
+	 * It may send them to get a resync that undoes a failed write, or the
+	 * last ones of a lost Primary: an UpToDate peer wins by its disk state,
+	 * and becomes the source.
 	 */
 	bool may_claim = !outdated ||
-			 (dev->write_failed & peer &&
+			 ((dev->write_failed | dev->orphaned) & peer &&
 			  conn->link.version >= 119 &&
 			  pd->state.disk == DRBD_D_UP_TO_DATE);
 	bool crashed = sd->old.crashed_primary ||
@@ -496,8 +528,7 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 	 */
 	bool yields = crashed && (connecting || attach) &&
 		      !(sd->md_flags & DRBD_MDF_WAS_UP_TO_DATE) &&
-		      conn->conf.wire_protocol != DRBD_PROTOCOL_C &&
-		      conn->link.version >= 121;
+		      drbd_crash_outranks_disks(conn);
 	const struct drbd_uuid_flag_input own = {
 		.discard = test_bit(DRBD_CONN_DISCARD_MY_DATA, &conn->flags) ||
 			   (attach && sd->old.disk == DRBD_D_NEGOTIATING &&
@@ -554,8 +585,16 @@ drbd_uuids_prepare_send(struct drbd_peer_device *pd, u64 flags,
 	disk = env.disk >= DRBD_D_NEGOTIATING && env.peer[node].configured;
 	if (disk) {
 		bits = drbd_volume_out_of_sync(dev, node);
-		drbd_uuid_build_packet(&dev->uuids, &env, node,
-				       bits, flags | drbd_volume_uuid_flags(pd),
+		flags |= drbd_volume_uuid_flags(pd);
+		/* A disk that asks a better one for a resync yields as well. */
+		if (flags & DRBD_UUID_FLAG_DISKLESS_PRIMARY &&
+		    flags & DRBD_UUID_FLAG_CRASHED_PRIMARY &&
+		    env.disk < env.peer[node].disk &&
+		    drbd_crash_outranks_disks(pd->conn)) {
+			flags &= ~DRBD_UUID_FLAG_CRASHED_PRIMARY;
+			flags |= DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM;
+		}
+		drbd_uuid_build_packet(&dev->uuids, &env, node, bits, flags,
 				       out);
 		/* 8.4 has no DRBD_UUID_UNKNOWN. */
 		if (drbd_conn_is_84(pd->conn))
@@ -739,7 +778,7 @@ int drbd_send_current_state(struct drbd_peer_device *pd)
 {
 	struct drbd_cluster *cl = &pd->dev->res->cluster;
 
-	if (READ_ONCE(cl->actor) == current)
+	if (READ_ONCE(cl->action_task) == current)
 		return __drbd_send_current_state(pd);
 	guard(mutex)(&cl->role_mutex);
 	return __drbd_send_current_state(pd);

@@ -535,6 +535,8 @@ bool drbd_uuid_inherits_writes(const struct drbd_uuids *ids,
  *
  * A node that a Primary has lost keeps its generation until the next request.
  * It may still lack a write that failed there, and that the resync has brought.
+ * Once the Primary is gone, any node may lack its last writes, so the bits for
+ * a connected one are left to a recheck, which needs protocol 120.
  */
 u64 drbd_uuid_obsolete(const struct drbd_uuids *ids,
 		       const struct drbd_uuid_env *env)
@@ -544,9 +546,13 @@ u64 drbd_uuid_obsolete(const struct drbd_uuids *ids,
 	int n;
 
 	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *peer = &env->peer[n];
+
 		if (ids->slots[n].flags & DRBD_MDF_HAVE_BITMAP &&
 		    !ids->slots[n].uuid &&
-		    (!primary || env->peer[n].disk == DRBD_D_UP_TO_DATE))
+		    (primary ? peer->disk == DRBD_D_UP_TO_DATE :
+			       peer->disk < DRBD_D_CONSISTENT ||
+			       peer->proto < 120))
 			mask |= drbd_node_mask(n);
 	}
 	return env->role == DRBD_ROLE_PRIMARY ? 0 : mask & ~env->owed;
@@ -698,6 +704,7 @@ static int uuid_find_slot(const struct drbd_uuids *ids, u64 uuid)
 
 /*
  * If @from has no complete bitmap, leave @to alone; its own has more bits set.
+ * Likewise while either slot still waits for the bits of an earlier copy.
  * A node gets at most one copy in each of the two steps of
  * drbd_uuid_detect_finished(), which bounds @moves->copies.
  */
@@ -708,6 +715,9 @@ static void uuid_copy_slot(struct drbd_uuids *ids, int from, int to,
 
 	if (has_bitmap && (!(ids->slots[from].flags & DRBD_MDF_HAVE_BITMAP) ||
 			   (partial & drbd_node_mask(from))))
+		return;
+	if ((ids->slots[from].flags | ids->slots[to].flags) &
+	    DRBD_MDF_PEER_FULL_SYNC)
 		return;
 	drbd_uuid_replace_slot(ids, to, ids->slots[from].uuid,
 			       ids->slots[from].dagtag);
@@ -1023,9 +1033,10 @@ bool drbd_sync_stable_source(const struct drbd_uuid_env *env, int self,
 }
 
 /*
- * Does peer @node lack the generation that a diskless Primary neighbor exposes?
- * It may consider itself UpToDate, but its sync target must not, or it would
- * adopt the next UUID without the data of this one.
+ * Does peer @node lack the generation of a Primary neighbor? It may consider
+ * itself UpToDate, e.g. after an attach without a connection to that Primary.
+ * Its sync target must not: the resync may have undone the Primary's writes,
+ * and the disk would adopt the next UUID without the data of this one.
  */
 bool drbd_uuid_peer_lags(const struct drbd_uuid_env *env, int node)
 {
@@ -1036,8 +1047,7 @@ bool drbd_uuid_peer_lags(const struct drbd_uuid_env *env, int node)
 		const struct drbd_uuid_peer *peer = &env->peer[n];
 
 		if (drbd_uuid_connected(peer) &&
-		    peer->role == DRBD_ROLE_PRIMARY &&
-		    peer->disk == DRBD_D_DISKLESS && peer->uuids &&
+		    peer->role == DRBD_ROLE_PRIMARY && peer->uuids &&
 		    !drbd_uuid_unset(peer->uuids->current_uuid) &&
 		    !drbd_peer_has_uuid(view, peer->uuids->current_uuid))
 			return true;

@@ -142,9 +142,11 @@ static void drbd_resync_adopt_uuids(struct drbd_peer_device *pd,
 	drbd_volume_uuid_env(dev, &env);
 	dev->md_dirty = true;
 	dev->synced &= ~drbd_node_mask(pd->conn->node_id);
-	/* An outdate command was about the old generation. */
-	dev->outdated &= drbd_uuid_equal(dev->uuids.current_uuid,
-					 pd->uuids.current_uuid);
+	/* An outdate command and unacked writes concern the old generation. */
+	if (!drbd_uuid_equal(dev->uuids.current_uuid, pd->uuids.current_uuid)) {
+		dev->outdated = false;
+		dev->orphaned = 0;
+	}
 	found->outdated = drbd_uuid_resync_finished(&dev->uuids, &env,
 						    pd->conn->node_id,
 						    pd->resync.start_uuid,
@@ -950,7 +952,7 @@ static bool drbd_in_sync_report_range(struct drbd_device *dev,
 		/* Peers will clear bits, so our data must be durable. */
 		if (!*flushed && drbd_disk_flushes(&dev->disk_conf) &&
 		    drbd_data_flush(dev->backing)) {
-			drbd_handle_resync_flush_error(dev);
+			drbd_handle_lost_cache(dev);
 			return false;
 		}
 		*flushed = true;

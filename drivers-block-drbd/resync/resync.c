@@ -300,6 +300,7 @@ static void drbd_resync_work(struct work_struct *work)
 void drbd_resync_init(struct drbd_peer_device *pd)
 {
 	INIT_DELAYED_WORK(&pd->resync.work, drbd_resync_work);
+	INIT_WORK(&pd->resync.helper_work, drbd_resync_helper_work);
 	INIT_LIST_HEAD(&pd->resync.targets);
 	INIT_LIST_HEAD(&pd->resync.sources);
 	INIT_LIST_HEAD(&pd->resync.delayed);
@@ -339,6 +340,7 @@ static void drbd_resync_stop(struct drbd_peer_device *pd)
 	struct drbd_resync *r = &pd->resync;
 
 	cancel_delayed_work_sync(&r->work);
+	cancel_work_sync(&r->helper_work);
 	spin_lock_irq(&st->lock);
 	drbd_resync_cancel_requests(pd);
 	drbd_ov_lost(pd);
@@ -349,6 +351,7 @@ static void drbd_resync_stop(struct drbd_peer_device *pd)
 	r->sync_uuid_due = false;
 	r->start_direct = false;
 	r->helper_done = false;
+	r->helper_busy = false;
 	r->remember = false;
 	r->was_source = false;
 	r->copied_old_data = false;

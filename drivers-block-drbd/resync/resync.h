@@ -78,6 +78,7 @@ int drbd_receive_bitmap(struct drbd_connection *conn,
 void drbd_resync_fill_bitmap(struct drbd_device *dev, int node);
 void drbd_resync_set_all_bits(struct drbd_peer_device *pd, bool target);
 void drbd_resync_stop_being_source(struct drbd_peer_device *pd);
+void drbd_resync_helper_work(struct work_struct *work);
 void drbd_resync_begin(struct drbd_peer_device *pd);
 void drbd_resync_start_target(struct drbd_peer_device *pd);
 bool drbd_resync_check_grow_source(struct drbd_peer_device *pd);
@@ -155,6 +156,7 @@ void drbd_resync_poll_84(struct drbd_peer_device *pd);
  * @equal: source: @digest matches our data
  * @result: verify: the result to send
  * @refs: references held by the list, @job, @work and the disk
+ * @pins: keep the memory only: one for all of @refs, and one while @work runs
  * @in_flight: our own request, counted in &drbd_resync.in_flight
  * @pending: counted in &drbd_resync.pending
  * @finished: target, verify: stays on its list until earlier requests finish
@@ -192,6 +194,7 @@ struct drbd_rs {
 	bool equal;
 	u8 result;
 	unsigned int refs;
+	refcount_t pins;
 	bool in_flight;
 	bool pending;
 	bool finished;

@@ -52,19 +52,31 @@ int drbd_rs_pool_init(void)
 
 void drbd_rs_pool_exit(void)
 {
-	mempool_destroy(rs_pool);
-	kmem_cache_destroy(rs_cache);
 	if (rs_read_wq)
 		destroy_workqueue(rs_read_wq);
 	if (rs_wq)
 		destroy_workqueue(rs_wq);
+	mempool_destroy(rs_pool);
+	kmem_cache_destroy(rs_cache);
+}
+
+static void drbd_rs_unpin(struct drbd_rs *rs)
+{
+	if (refcount_dec_and_test(&rs->pins))
+		mempool_free(rs, rs_pool);
 }
 
 static void drbd_rs_work_fn(struct work_struct *work)
 {
 	struct drbd_rs *rs = container_of(work, struct drbd_rs, work);
 
+	/*
+	 * If the disk hangs, @rs ends early. Keep its memory, or the next work
+	 * item at that address would wait for this one to return.
+	 */
+	refcount_inc(&rs->pins);
 	rs->run(rs);
+	drbd_rs_unpin(rs);
 }
 
 /*
@@ -80,6 +92,7 @@ struct drbd_rs *drbd_rs_alloc(void)
 	if (!rs)
 		return NULL;
 	memset(rs, 0, sizeof(*rs));
+	refcount_set(&rs->pins, 1);
 	INIT_LIST_HEAD(&rs->parked);
 	INIT_LIST_HEAD(&rs->group);
 	INIT_LIST_HEAD(&rs->job.entry);
@@ -172,7 +185,7 @@ void drbd_rs_put(struct drbd_rs *rs)
 	if (rs->bio)
 		drbd_payload_free(rs->bio);
 	drbd_rs_put_pages(rs);
-	mempool_free(rs, rs_pool);
+	drbd_rs_unpin(rs);
 	pd->resync.requests--;
 	dev->requests--;
 	if (!dev->requests || !pd->resync.requests)

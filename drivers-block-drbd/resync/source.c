@@ -415,11 +415,11 @@ void drbd_rs_expire_parked(struct drbd_peer_device *pd)
 
 		if (rs->pd != pd)
 			continue;
-		if (left > 0) {
+		/* The deadlines are not in order if ping-int was lowered. */
+		if (left > 0)
 			drbd_resync_kick(pd, jiffies_to_msecs(left));
-			break;
-		}
-		list_move_tail(&rs->parked, &due);
+		else
+			list_move_tail(&rs->parked, &due);
 	}
 	while ((rs = list_first_entry_or_null(&due, struct drbd_rs, parked)))
 		drbd_rs_dagtag_reached(rs, true);

@@ -676,6 +676,21 @@ static bool drbd_before_resync_helper(struct drbd_peer_device *pd, bool target)
 	return false;
 }
 
+/*
+ * The helper needs memory and may take any time. In the resync work, it would
+ * hold up that of all devices while the workqueue only has its rescuer.
+ */
+void drbd_resync_helper_work(struct work_struct *work)
+{
+	struct drbd_peer_device *pd =
+		container_of(work, struct drbd_peer_device, resync.helper_work);
+
+	drbd_before_resync_helper(pd, READ_ONCE(pd->resync.start_target));
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	pd->resync.helper_busy = false;
+	drbd_resync_kick(pd, 0);
+}
+
 /* Start at once as the target of an 8.4 peer; needs a disk reference. */
 void drbd_resync_start_target(struct drbd_peer_device *pd)
 {
@@ -737,6 +752,19 @@ static bool drbd_resync_start_must_wait(struct drbd_peer_device *pd)
 		 (r->requests || pd->in.unacked)));
 }
 
+/* A disabled helper must not make the start depend on a new worker thread. */
+static void drbd_resync_queue_helper(struct drbd_peer_device *pd)
+{
+	struct drbd_resync *r = &pd->resync;
+
+	r->helper_done = true;
+	r->helper_busy = !drbd_helper_disabled();
+	if (r->helper_busy)
+		queue_work(drbd_helper_wq, &r->helper_work);
+	else
+		drbd_resync_kick(pd, 0);
+}
+
 /* Is the next step of the start due? Reschedules it if it has to wait. */
 static bool drbd_resync_start_due(struct drbd_peer_device *pd)
 {
@@ -748,16 +776,19 @@ static bool drbd_resync_start_due(struct drbd_peer_device *pd)
 	/*
 	 * After a resize, replicate until the target is Inconsistent, or it
 	 * could take over without completed writes. Its P_STATE reruns the
-	 * work.
+	 * work, and so does the end of the helper.
 	 */
-	if (ready && !r->start_target &&
-	    drbd_pd_repl(pd) == DRBD_R_ESTABLISHED &&
-	    !drbd_repl_is_target(pd->last_conn)) {
+	if (r->helper_busy ||
+	    (ready && !r->start_target &&
+	     drbd_pd_repl(pd) == DRBD_R_ESTABLISHED &&
+	     !drbd_repl_is_target(pd->last_conn))) {
 		r->todo |= DRBD_RESYNC_START;
 		return false;
 	}
 	if (drbd_resync_start_must_wait(pd))
 		drbd_resync_kick(pd, POSTPONE_MS);
+	else if (!r->helper_done)
+		drbd_resync_queue_helper(pd);
 	else if (ready && pd->dev->res->cluster.tp.state != DRBD_TWOPC_IDLE)
 		drbd_resync_kick(pd, START_BUSY_MS);
 	else
@@ -770,23 +801,17 @@ static bool drbd_resync_start_due(struct drbd_peer_device *pd)
 void drbd_resync_begin(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
-	bool go, helper, target;
+	bool go, target;
 
 	if (drbd_conn_is_84(pd->conn) && READ_ONCE(pd->resync.start_target)) {
 		drbd_sync_uuid_await(pd);
 		wake_up_all(&st->wait);
 		return;
 	}
-	do {
-		spin_lock_irq(&st->lock);
-		go = drbd_resync_start_due(pd);
-		target = pd->resync.start_target;
-		helper = go && !pd->resync.helper_done;
-		pd->resync.helper_done |= helper;
-		spin_unlock_irq(&st->lock);
-		if (helper && !drbd_before_resync_helper(pd, target))
-			return;
-	} while (helper);
+	spin_lock_irq(&st->lock);
+	go = drbd_resync_start_due(pd);
+	target = pd->resync.start_target;
+	spin_unlock_irq(&st->lock);
 	/* Don't make an UpToDate disk Inconsistent if the source has failed. */
 	if (go && target && drbd_peer_repl(pd) == DRBD_R_ESTABLISHED) {
 		if (!drbd_probe_source(pd)) {

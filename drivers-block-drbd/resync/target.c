@@ -942,19 +942,13 @@ void drbd_resync_target_tick(struct drbd_peer_device *pd)
 #define HOLD_CHUNKS	HZ
 #define HOLD_ALL	(5 * HZ)
 
-/*
- * Each discard occupies a worker until it completes. Without a limit, one hung
- * disk could take all those that the resyncs of all resources share.
- */
-#define MAX_DISCARDS	16
-
 static void drbd_rs_discard_work(struct drbd_rs *first);
 
 static void drbd_rs_start_discards(struct drbd_resync *r)
 {
 	struct drbd_rs *rs;
 
-	while (r->discarding < MAX_DISCARDS && !list_empty(&r->discards)) {
+	while (r->discarding < DRBD_MAX_DISCARDS && !list_empty(&r->discards)) {
 		rs = list_first_entry(&r->discards, struct drbd_rs, starved);
 		list_del(&rs->starved);
 		r->discarding++;
@@ -983,50 +977,56 @@ static void drbd_rs_group_written(struct drbd_rs *first, bool ok)
 	spin_unlock_irq(&st->lock);
 }
 
-static void drbd_rs_group_fail(void *first)
+/* The disk is abandoned, and must be able to detach without the discard. */
+static void drbd_rs_discard_timeout(void *arg)
 {
+	struct drbd_rs *first = arg;
+	struct drbd_device *dev = first->pd->dev;
+
 	drbd_rs_group_written(first, false);
+	drbd_put_ldev(dev);
 }
 
-/* The range must read back as zeroes afterwards. */
-static int drbd_rs_discard_range(struct drbd_device *dev, u64 sector, u32 bytes)
-{
-	struct block_device *bdev = drbd_data_bdev(dev->backing);
-	bool aligned = READ_ONCE(dev->disk_conf.discard_zeroes_if_aligned);
-	unsigned int flags;
-
-	flags = drbd_discard_peer_flags(DRBD_DISCARD_TRIM,
-					bdev_max_discard_sectors(bdev),
-					aligned);
-	atomic64_add(bytes >> SECTOR_SHIFT, &dev->resync_sectors[WRITE]);
-	return drbd_issue_discard(bdev, sector, bytes, flags);
-}
-
-/* Discard a merged group. Drops the reference to @first. */
+/*
+ * Discard a merged group. The range must read back as zeroes afterwards. Drops
+ * the reference to @first.
+ */
 static void drbd_rs_discard_work(struct drbd_rs *first)
 {
 	struct drbd_device *dev = first->pd->dev;
+	bool aligned = READ_ONCE(dev->disk_conf.discard_zeroes_if_aligned);
+	struct drbd_backing *backing;
 	u64 sector = first->iv.first;
+	struct block_device *bdev;
 	u32 bytes = first->bytes;
 	struct drbd_tracked_io io;
 	struct drbd_rs *rs;
-	bool ok;
+	unsigned int flags;
+	int err;
 
 	list_for_each_entry(rs, &first->group, group)
 		bytes += rs->bytes;
 	if ((drbd_oos_unsaved(dev) && !drbd_resync_write_bitmap(dev)) ||
 	    !drbd_get_ldev(dev)) {
-		drbd_rs_group_fail(first);
+		drbd_rs_group_written(first, false);
 		return;
 	}
-	if (drbd_tracked_io_begin(dev->backing, &io, drbd_rs_group_fail,
-				  first)) {
-		ok = !drbd_rs_discard_range(dev, sector, bytes);
-		if (drbd_tracked_io_end(dev->backing, &io))
-			drbd_rs_group_written(first, ok);
-		if (!ok)
-			drbd_rs_disk_error(dev);
-	}
+	backing = dev->backing;
+	bdev = drbd_data_bdev(backing);
+	flags = drbd_discard_peer_flags(DRBD_DISCARD_TRIM,
+					bdev_max_discard_sectors(bdev),
+					aligned);
+	atomic64_add(bytes >> SECTOR_SHIFT, &dev->resync_sectors[WRITE]);
+	if (!drbd_tracked_io_begin(backing, &io, drbd_rs_discard_timeout,
+				   first))
+		return;
+	err = drbd_issue_discard(bdev, sector, bytes, flags);
+	/* After a timeout, @dev may be gone. */
+	if (!drbd_tracked_io_end(backing, &io))
+		return;
+	drbd_rs_group_written(first, !err);
+	if (err)
+		drbd_rs_disk_error(dev);
 	drbd_put_ldev(dev);
 }
 

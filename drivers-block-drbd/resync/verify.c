@@ -857,7 +857,7 @@ int drbd_recheck_got_data(struct drbd_peer_device *pd, struct drbd_packet *p)
 	if (!IS_ERR(bio) && drbd_recheck_allowed(pd))
 		drbd_recheck_apply_result(rs, equal);
 	if (!IS_ERR(bio) && drbd_recheck_is_probe(pd) &&
-	    pd->resync.helper_done) {
+	    pd->resync.helper_done && !pd->resync.helper_busy) {
 		pd->resync.recheck.served = true;
 		pd->resync.start_due = jiffies;
 	}

@@ -299,7 +299,10 @@ struct drbd_resync {
 	bool start_direct;
 	/* earliest time for @start_direct, in jiffies */
 	unsigned long start_due;
-	bool helper_done; /* the before-resync helper has run for this start */
+	/* the before-resync helper has been called for this start */
+	bool helper_done;
+	struct work_struct helper_work;	/* runs that helper */
+	bool helper_busy;		/* @helper_work is queued or running */
 	bool sync_uuid_due; /* P_SYNC_UUID has to be sent to an 8.4 target */
 	/* the position in the stream of writes to send it at */
 	u64 sync_uuid_dagtag;
@@ -383,6 +386,9 @@ struct drbd_resync {
 	struct drbd_recheck recheck;
 	/* the peer sent P_OUT_OF_SYNC: where bits are set, its data is newer */
 	bool lacks;
+	u32 oos_queued;		/* source: P_OUT_OF_SYNC not yet sent */
+	bool uuids_due;		/* our UUIDs are to follow the last of those */
+	u64 uuids_due_flags;	/* with these DRBD_UUID_FLAG_* */
 };
 
 /**

@@ -142,7 +142,8 @@ struct drbd_read_counters {
  * @waiting: bios waiting for admission [S]
  * @refused: bios that a peer refused while it counted as UpToDate [S]
  * @refused_work: moves @refused to @waiting
- * @crash_owed: mask of peers that may differ because we crashed as Primary [S]
+ * @crash_owed: mask of peers that may differ because we crashed as Primary, or
+ *   restarted while they stayed up [S]
  * @orphaned: peers that may lack writes of a lost Primary [S]
  * @write_failed: peers that may differ in a write that has failed here [S]
  * @synced: peers that need a resync from us despite an equal current UUID: they

@@ -457,23 +457,31 @@ static bool repl_serves_resync(enum drbd_repl repl)
  * On becoming a sync source, the data may lack writes for which a Primary has
  * not sent P_PEER_ACK yet, so their bits must be set before the bitmap is sent.
  * The cleanup after a lost Primary may run too late for that, and a demotion
- * may overtake its last P_PEER_ACK.
+ * may overtake its last P_PEER_ACK. For that reason, a running resync needs the
+ * bits too when the Primary is demoted: the target then expects no more.
  */
 static void stage_new_source(const struct drbd_state_vector *s, unsigned int d,
 			     struct drbd_effects *list)
 {
+	bool source = false, begins = false;
 	const struct drbd_state_pd *pd;
-	bool source = false;
 	unsigned int c;
 
-	drbd_state_for_each_pd(s, d, pd)
-		source = source || (repl_serves_resync(pd->new.repl) &&
-				    !repl_serves_resync(pd->old.repl));
+	drbd_state_for_each_pd(s, d, pd) {
+		source |= repl_serves_resync(pd->new.repl);
+		begins |= repl_serves_resync(pd->new.repl) &&
+			  !repl_serves_resync(pd->old.repl);
+	}
 	for (c = 0; source && c < s->nconn; c++) {
-		if (s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY ||
-		    s->conn[c].new.lost_primary_notice || s->peer_requests)
+		const struct drbd_state_conn *conn = &s->conn[c];
+		bool writes = conn->new.peer_role == DRBD_ROLE_PRIMARY ||
+			      conn->new.lost_primary_notice || s->peer_requests;
+		bool demoted = conn->old.peer_role == DRBD_ROLE_PRIMARY &&
+			       conn->new.peer_role == DRBD_ROLE_SECONDARY;
+
+		if ((begins && writes) || demoted)
 			effect_append(list, DRBD_DO_PEER_WRITES_OOS,
-				      s->dev[d].volume, s->conn[c].node_id, 0);
+				      s->dev[d].volume, conn->node_id, 0);
 	}
 }
 

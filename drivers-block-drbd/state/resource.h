@@ -50,7 +50,7 @@ struct drbd_cluster {
 	/* serializes our role changes with P_STATE and P_CURRENT_UUID */
 	struct mutex role_mutex;
 	/* the task that is carrying out @acts, or NULL; written under @mutex */
-	struct task_struct *actor;
+	struct task_struct *action_task;
 	/* the state machine; written under @mutex and the state lock */
 	struct drbd_twopc tp;
 	/* actions of the current event; protected by @mutex */

@@ -263,6 +263,30 @@ bool drbd_state_peer_is_primary(const struct drbd_state_vector *s)
 }
 
 /*
+ * Does the last lost Primary that may have fenced this node return, as a
+ * Secondary? That ends the outdate command which keep_disk_fenced() enforces,
+ * so that the disk may ask the peers that have connected before for a resync.
+ */
+bool drbd_state_fencing_ends(const struct drbd_state_vector *s)
+{
+	bool returns = false;
+	unsigned int c;
+
+	for (c = 0; c < s->nconn; c++) {
+		const struct drbd_state_conn *conn = &s->conn[c];
+
+		if (!conn->old.was_primary ||
+		    conn->fencing != DRBD_FENCING_RESOURCE_AND_STONITH)
+			continue;
+		if (conn->old.cstate != DRBD_C_CONNECTING ||
+		    conn->new.peer_role != DRBD_ROLE_SECONDARY)
+			return false;
+		returns = true;
+	}
+	return returns;
+}
+
+/*
  * Is reconciliation after the loss of a Primary pending? Until the remaining
  * nodes agree on its last writes, none of them may become UpToDate.
  */

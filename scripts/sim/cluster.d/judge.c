@@ -495,7 +495,8 @@ static void note_use(const struct io *io)
 {
 	const struct node *n = io->life->node;
 
-	if (io->read_only)
+	/* A reader that has opened the device read-only counts too, if the node has been Primary since its request. */
+	if (io->read_only && !(n->view.primary && io->tenure == io->life->tenure))
 		return;
 	forked[io->vol] |= used_in_minority[io->vol] && stale(n, io->vol);
 	for_each_id(peer, world.res_opts.quorum && n->view.vol[io->vol].quorum ? n->view.connected : 0)
@@ -583,12 +584,12 @@ static void check_write(struct io *w)
 {
 	struct node *n = w->life->node;
 	u64 no_quorum_since = n->vol[w->vol].no_quorum_since;
-	bool kept = PROTOCOL != DRBD_PROTOCOL_C, hit = false, late = w->start_time > no_quorum_since;
+	bool kept = PROTOCOL != DRBD_PROTOCOL_C, hit = false, late = w->start_time > no_quorum_since || w->kind == IO_DISCARD;
 
 	world.count[N_WRITES]++;
 	w->life->changes_at_ack[w->vol] = n->view.changes;
-	/* One that the quorum has got may still be waiting for the local disk. */
-	for_each_id(id, PROTOCOL == DRBD_PROTOCOL_C && w->kind != IO_DISCARD ? w->offered : 0)
+	/* One that the quorum has got may still be waiting for the local disk. For a discard, no disk shows that. */
+	for_each_id(id, PROTOCOL == DRBD_PROTOCOL_C && !late ? w->offered : 0)
 		late |= !has(world.node[id], w) && world.node[id]->vol[w->vol].hit < w->start;
 	if (no_quorum_since && no_quorum_since + 20 * MSEC < sim_now() && late)
 		failure("write without quorum", "%s succeeds; quorum was lost at %llu.%06llu", io_text(w),

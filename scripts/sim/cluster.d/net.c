@@ -7,6 +7,7 @@
  */
 #include "world.h"
 
+#include "meta/uuid_rules.h"
 #include "proto/packet_table.h"
 #include "transport/transport.h"
 
@@ -331,6 +332,28 @@ static void packet_check_role(struct pipe *p, const struct drbd_wire_header *hea
 	}
 }
 
+/* Count the UUID packets on which DRBD 9.3 would act otherwise than this driver, and to its harm. */
+static void packet_check_uuids(struct pipe *p, const struct drbd_wire_header *head, const u8 *at, const u8 *end)
+{
+	const u64 crashed_asks = DRBD_UUID_FLAG_CRASHED_PRIMARY | DRBD_UUID_FLAG_DISKLESS_PRIMARY;
+	struct node *from = p->from->life->node, *to = p->to->life->node;
+	union drbd_wire_body body;
+	struct drbd_wire_error err;
+
+	if ((head->number != DRBD_P_UUIDS110 && head->number != DRBD_P_CURRENT_UUID) ||
+	    drbd_wire_decode(&wire_link, drbd_wire_packet(head->number), at,
+			     min_t(size_t, end - at, drbd_wire_fixed_size(&wire_link, drbd_wire_packet(head->number))),
+			     &body, &err) < 0)
+		return;
+	/* It would make the node that asks for a resync the source (resync.md 2.3, rule 9). */
+	if (head->number == DRBD_P_UUIDS110)
+		from->misleading += (body.uuids.uuid_flags & crashed_asks) == crashed_asks &&
+				    world.net_conf.wire_protocol != DRBD_PROTOCOL_C;
+	/* An UpToDate disk would adopt the UUID although it is weak (resync.md 1.11). */
+	if (head->number == DRBD_P_CURRENT_UUID && p->role == DRBD_ROLE_PRIMARY && head->vnr < VOLUMES)
+		from->misleading += body.uuids.node_mask & BIT(to->id) && to->view.vol[head->vnr].disk == DRBD_D_UP_TO_DATE;
+}
+
 static bool hostile_types[0x60];
 
 /* If all types were mutated alike, a connection would seldom get as far as the rare ones. */
@@ -452,6 +475,7 @@ static int chunk_inspect(struct pipe *p, struct chunk *c)
 			put_unaligned_be32(wire_link.version, c->data + at + size + 8);
 		}
 		packet_check_role(p, &head, c->data + at + size, end);
+		packet_check_uuids(p, &head, c->data + at + size, end);
 		hostile = world.hostile && size == DRBD_WIRE_MAX_HEADER && hostile_types[head.number % ARRAY_SIZE(hostile_types)];
 		if (hostile && draw(1000) < world.hostile) {
 			packet_mutate(&head, c->data + at, end);

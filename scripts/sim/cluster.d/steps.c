@@ -371,12 +371,16 @@ static void do_expect(struct step *s)
 	for_each_volume(v)
 		if (flag(s, "uptodate") && s->node->view.vol[v].disk != DRBD_D_UP_TO_DATE)
 			why = UNREST("not as expected: not UpToDate", "n%d/%d", s->node->id, v);
+	if (flag(s, "diskless") && s->node->view.vol[0].disk != DRBD_D_DISKLESS)
+		why = UNREST("not as expected: not Diskless", "n%d", s->node->id);
 	if (flag(s, "partial") && node_received(s->node, 0) >= world.sectors[0])
 		why = UNREST("not as expected: a full resync", "n%d", s->node->id);
 	if (flag(s, "marked") && !has_bits(s->node))
 		why = UNREST("not as expected: no bits are set", "n%d", s->node->id);
 	if (flag(s, "steady") && s->node->stale_roles)
 		why = UNREST("not as expected: an old role was sent", "n%d", s->node->id);
+	if (flag(s, "compatible") && s->node->misleading)
+		why = UNREST("not as expected: UUIDs that mislead DRBD 9.3", "n%d", s->node->id);
 	if (why)
 		unrest_failure(why, s->text);
 }
@@ -952,11 +956,12 @@ static const struct verb verbs[] = {
 	  "create, connect, and skip the initial sync, or only begin it; invalidate: as with 8.4", do_start },
 	{ "wait", "#", "ms", do_wait },
 	{ "settle", "", "wait until all is in sync, or nothing happens for 5 s", do_settle },
-	{ "expect", "n# [primary] [quorum] [secondary] [connected] [alone] [idle] [good] [synced] [uptodate] [partial] [marked] [steady]",
+	{ "expect", "n# [primary] [quorum] [secondary] [connected] [alone] [idle] [good] [synced] [uptodate] [diskless] [partial] [marked] [steady] [compatible]",
 	  "fail unless it is so after ms; idle: no request is pending; good: never outdated or resynced; "
-	  "synced: no disk is Inconsistent; uptodate: all are UpToDate; "
+	  "synced: no disk is Inconsistent; uptodate: all are UpToDate; diskless: volume 0 is; "
 	  "partial: has received less than the size of volume 0; "
-	  "marked: has bits in volume 0; steady: no P_STATE has contradicted the role of its last COMMIT", do_expect },
+	  "marked: has bits in volume 0; steady: no P_STATE has contradicted the role of its last COMMIT; "
+	  "compatible: has sent no UUIDs that only this driver would understand", do_expect },
 	{ "read", "v##", "sector and count; all requests go to each Primary, and are not waited for", do_io },
 	{ "write", "v## [fua] [preflush]", "", do_io },
 	{ "zero", "v##", "", do_io },

@@ -86,6 +86,7 @@ struct node {
 	struct view view;
 	struct replica vol[VOLUMES];
 	unsigned int stale_roles;	/* see packet_check_role() */
+	unsigned int misleading;	/* see packet_check_uuids() */
 };
 
 /* One boot of a node. After a crash it lingers, cut off from everything, until it is torn down. */
