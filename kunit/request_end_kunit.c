@@ -133,6 +133,36 @@ static void request_eio_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, verdict.error, -EIO);
 }
 
+/* A read that the disk rejects would fare no better on another replica. */
+static void request_rejected_test(struct kunit *test)
+{
+	static const struct {
+		int error;
+		enum drbd_request_outcome outcome;
+	} rows[] = {
+		{ -EINVAL, DRBD_REQ_ERROR },
+		{ -EOPNOTSUPP, DRBD_REQ_ERROR },
+		{ -EIO, DRBD_REQ_RESTART },
+	};
+	unsigned int i;
+
+	for (i = 0; i < ARRAY_SIZE(rows); i++) {
+		struct drbd_request_verdict verdict = {};
+		struct drbd_request req;
+
+		drbd_request_init(&req, 0, 4096);
+		drbd_request_mark_logged(&req, false, false);
+		local(&req, EV(LOCAL_SUBMIT));
+		req.error = rows[i].error;
+		local(&req, EV(LOCAL_DISCARD_ERROR));
+		local(&req, EV(SUBMITTED));
+		drbd_request_complete(&req, &verdict);
+		KUNIT_EXPECT_EQ(test, verdict.outcome, rows[i].outcome);
+		if (verdict.outcome == DRBD_REQ_ERROR)
+			KUNIT_EXPECT_EQ(test, verdict.error, rows[i].error);
+	}
+}
+
 /* A write that completed locally and is in flight to a peer */
 static void write_to_both(struct drbd_request *req)
 {
@@ -645,6 +675,7 @@ static void request_crash_test(struct kunit *test)
 static struct kunit_case request_end_cases[] = {
 	KUNIT_CASE_PARAM(request_outcome_test, outcome_gen_params),
 	KUNIT_CASE(request_eio_test),
+	KUNIT_CASE(request_rejected_test),
 	KUNIT_CASE(request_stale_test),
 	KUNIT_CASE(request_resent_alone_test),
 	KUNIT_CASE(request_durable_test),

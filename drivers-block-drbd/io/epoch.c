@@ -68,6 +68,21 @@ void drbd_write_order_update(struct drbd_resource *res)
 }
 
 /*
+ * The disk is gone before an epoch was flushed. P_BARRIER_ACK can overtake the
+ * P_STATE that says so, and a flush on the Primary would then succeed. That is
+ * only correct if another UpToDate disk has the writes.
+ */
+static void drbd_epoch_disk_gone(struct drbd_peer_device *pd)
+{
+	bool accessible;
+
+	scoped_guard(spinlock_irqsave, &pd->dev->res->st.lock)
+		accessible = drbd_io_state(pd->dev)->accessible;
+	if (!accessible)
+		drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
+}
+
+/*
  * A disk that fails a flush may have lost any write since the previous one. The
  * protocol has no negative ack for an epoch, so the connection is dropped,
  * which makes the peer mark all unconfirmed writes out of sync.
@@ -84,8 +99,10 @@ static void drbd_handle_flush_error(struct drbd_peer_device *pd, int err)
 	 * activity log, so the next attach resyncs them. For those of an 8.4
 	 * peer, see guarantees.rst.
 	 */
-	if (READ_ONCE(dev->backing->fail_tracked))
+	if (READ_ONCE(dev->backing->fail_tracked)) {
+		drbd_epoch_disk_gone(pd);
 		return;
+	}
 	scoped_guard(spinlock_irqsave, &dev->res->st.lock) {
 		bool inconsistent = drbd_req_disk(dev) == DRBD_D_INCONSISTENT;
 
@@ -100,7 +117,7 @@ static void drbd_handle_flush_error(struct drbd_peer_device *pd, int err)
 	drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
 }
 
-/* In &drbd_incoming.flushes: resume drbd_epochs_advance() after the last. */
+/* Flag in &drbd_incoming.flushes: the last flush to complete queues the work */
 #define FLUSH_AWAITED	BIT(30)
 
 static void drbd_epoch_flush_put(struct drbd_connection *conn)
@@ -133,8 +150,10 @@ static void drbd_epoch_flush(struct drbd_connection *conn)
 		if (!pd->in.unflushed)
 			continue;
 		pd->in.unflushed = false;
-		if (!drbd_get_ldev(pd->dev))
+		if (!drbd_get_ldev(pd->dev)) {
+			drbd_epoch_disk_gone(pd);
 			continue;
+		}
 		bio = drbd_payload_alloc_flush();
 		bio_set_dev(bio, drbd_data_bdev(pd->dev->backing));
 		bio->bi_opf = REQ_OP_WRITE | REQ_PREFLUSH | REQ_SYNC;
@@ -147,9 +166,9 @@ static void drbd_epoch_flush(struct drbd_connection *conn)
 }
 
 /*
- * Must the writes in flight complete before the next epoch starts? That may
- * only depend on writes that the Primary has completed. With protocol C we have
- * completed those too, so unless they need a flush, they are already stable.
+ * Must the writes in flight complete before the next epoch starts? Its writes
+ * can only depend on writes that the Primary has completed. With protocol C we
+ * have completed those too, so they are stable unless they need a flush.
  */
 static bool drbd_epoch_must_drain(struct drbd_connection *conn)
 {
@@ -162,8 +181,8 @@ static bool drbd_epoch_must_drain(struct drbd_connection *conn)
 }
 
 /*
- * An application that waits for each write ends an epoch with each. Flush while
- * the ack and the P_BARRIER travel, rather than in front of the next write.
+ * At queue depth 1, each write is an epoch of its own. Flush while the ack and
+ * the P_BARRIER are in transit, so that the next write need not wait as long.
  */
 static bool drbd_epoch_flush_early(struct drbd_connection *conn)
 {
@@ -362,9 +381,9 @@ int drbd_incoming_order_packet(struct drbd_connection *conn, u32 number)
 }
 
 /*
- * Get the peer to release the writes received so far, although their P_BARRIER
- * is still to come. Another write of the same epoch must follow, or the barrier
- * ack would find nothing left to confirm.
+ * Confirm the writes received so far with P_CONFIRM_STABLE, so that the peer
+ * sends their P_PEER_ACK although the epoch is still open. Another write of the
+ * same epoch must follow, or the barrier ack would have nothing to confirm.
  */
 int drbd_incoming_confirm(struct drbd_connection *conn)
 {
@@ -484,7 +503,7 @@ void drbd_acks_send(struct drbd_connection *conn)
 
 	guard(mutex)(&conn->out.acking);
 	done = llist_reverse_order(llist_del_all(&in->done));
-	/* The ack of a resync write precedes that of a write that waited. */
+	/* Ack a resync write before any peer write that had to wait for it. */
 	drbd_acks_run_jobs(conn);
 	do {
 		more = drbd_acks_collect(conn, &done);
@@ -524,8 +543,11 @@ struct drbd_resync_peers {
 	u32 source_slots;
 	/*
 	 * Slots whose bits may stand for a newer write, so that the peer ack of
-	 * an older one must not clear them: those of our sync sources, and with
-	 * two Primaries all but those of @targets, which track such writes too.
+	 * an older one must not clear them. These are the slots of our sync
+	 * sources and, as the peer acks of two Primaries can arrive in any
+	 * order, with two Primaries those of all peers that are not in
+	 * @targets. A target does not depend on our bit: our bitmap or
+	 * P_OUT_OF_SYNC has made it set its own, so it requests the block.
 	 */
 	u32 kept_slots;
 };
@@ -769,8 +791,8 @@ static void drbd_peer_req_update_bitmap(struct drbd_peer_req *req, bool acked,
 				   dev->bm.layout.slots, plan);
 		plan->clear &= ~peers.kept_slots;
 		/*
-		 * Our source lacks the write, so its other targets may lose it
-		 * again, and one of them may finish this resync in its place.
+		 * Our source lacks the write, so it may overwrite it on its
+		 * other targets, and one of those may become our next source.
 		 */
 		if (plan->set & peers.source_slots) {
 			plan->set = DRBD_BM_ALL_SLOTS;
@@ -809,7 +831,7 @@ int drbd_got_peer_ack(struct drbd_connection *conn, u32 number, int volume,
 
 	spin_lock_irqsave(&st->lock, irq);
 	list_for_each_entry_safe(req, next, &conn->in.order, order) {
-		/* Not by equality: rejected writes do not stay on this list. */
+		/* The write with @dagtag may have been rejected and freed. */
 		if (req->stage == DRBD_PEER_REQ_HELD ||
 		    !drbd_dagtag_newer_or_equal(dagtag, req->dagtag))
 			break;

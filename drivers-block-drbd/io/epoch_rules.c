@@ -307,9 +307,9 @@ u64 drbd_dagtag_receive(struct drbd_dagtag_received *received, u32 size)
  * @urgent: the pending ack must not wait, as when the activity log is full
  * @window: option peer-ack-window, in sectors
  *
- * Call in order, for non-empty writes only. One write is held back, so that a
- * single P_PEER_ACK covers consecutive writes with the same @nodes. The caller
- * rearms the peer-ack-delay timer each time.
+ * Call in order, for non-empty writes only. The newest peer ack is held back,
+ * so that a single P_PEER_ACK covers consecutive writes with the same @nodes.
+ * The caller rearms the peer-ack-delay timer each time.
  *
  * Return: true if the previously pending peer ack must be sent now.
  */

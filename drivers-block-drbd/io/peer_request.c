@@ -186,8 +186,8 @@ static int drbd_seq_wait(struct drbd_peer_device *pd, u32 seq)
 
 static struct kmem_cache *write_cache;
 /*
- * Waits for the backing devices, and for the control stream. Like drbd_ack_wq,
- * it is per CPU, so that one worker takes a completion through both.
+ * Its work items may block on the backing devices and on the control stream.
+ * Per CPU like drbd_ack_wq, so that one worker can run the items of both.
  */
 static struct workqueue_struct *write_wq;
 
@@ -295,7 +295,7 @@ void drbd_peer_req_free(struct drbd_peer_req *req)
 	drbd_device_request_done(dev);
 }
 
-/* Release all that a write does not need to wait for its peer ack. */
+/* Release a write's resources, except those that it keeps until P_PEER_ACK. */
 static void drbd_peer_req_retire(struct drbd_peer_req *req)
 {
 	struct drbd_incoming *in = &req->pd->conn->in;
@@ -644,6 +644,25 @@ static bool drbd_peer_req_conflicts(struct drbd_peer_req *req)
 	return false;
 }
 
+/*
+ * Has the disk declined the new current UUID of a diskless Primary? Until our
+ * P_STATE arrives there, it may count as UpToDate, and a write could complete
+ * with our ack alone. The next resync would undo that write.
+ */
+static bool drbd_disk_lacks_uuid(struct drbd_peer_device *pd)
+{
+	enum drbd_disk disk = drbd_req_disk(pd->dev);
+	const struct drbd_state_pd *sp;
+
+	if (disk != DRBD_D_OUTDATED && disk != DRBD_D_CONSISTENT)
+		return false;
+	sp = drbd_pd_state(pd);
+	return sp && sp->old.repl == DRBD_R_ESTABLISHED &&
+	       sp->old.disk == DRBD_D_DISKLESS &&
+	       !drbd_uuid_equal(pd->uuids.current_uuid,
+				pd->dev->uuids.current_uuid);
+}
+
 /* Move the batch of the receiver to the writes that wait to be started. */
 void drbd_peer_writes_queue(struct drbd_connection *conn)
 {
@@ -659,7 +678,10 @@ void drbd_peer_writes_queue(struct drbd_connection *conn)
 			req->flags |= DRBD_PEER_REQ_MARK_OUT_OF_SYNC;
 			req->flags &= ~DRBD_PEER_REQ_MAY_SET_IN_SYNC;
 		}
-		if (!connected)
+		/* P_RECV_ACK would complete a write that is to be rejected. */
+		if (drbd_disk_lacks_uuid(pd))
+			req->flags |= DRBD_PEER_REQ_NO_DISK;
+		if (!connected || req->flags & DRBD_PEER_REQ_NO_DISK)
 			req->flags &= ~DRBD_PEER_REQ_RECV_ACK;
 		if (req->flags & DRBD_PEER_REQ_RECV_ACK)
 			list_add_tail(&req->recv_ack, &in->recv_acks);
@@ -695,7 +717,7 @@ static bool drbd_peer_req_survives(const struct drbd_peer_req *req)
 	       req->stage != DRBD_PEER_REQ_HELD;
 }
 
-/* Could @req, and the writes that still need extents, overfill the log? */
+/* Could @req and the writes that lack extents overfill the activity log? */
 static bool drbd_peer_req_may_fill_al(struct drbd_peer_req *req)
 {
 	struct drbd_actlog *log = &req->pd->dev->actlog;
@@ -717,25 +739,6 @@ static bool drbd_peer_req_needs_confirm(struct drbd_peer_req *req)
 	       drbd_peer_req_may_fill_al(req);
 }
 
-/*
- * Has the disk declined the new current UUID of a diskless Primary? Until our
- * P_STATE arrives there, it may count as UpToDate, and a write could complete
- * with our ack alone. The next resync would undo that write.
- */
-static bool drbd_disk_lacks_uuid(struct drbd_peer_device *pd)
-{
-	enum drbd_disk disk = drbd_req_disk(pd->dev);
-	const struct drbd_state_pd *sp;
-
-	if (disk != DRBD_D_OUTDATED && disk != DRBD_D_CONSISTENT)
-		return false;
-	sp = drbd_pd_state(pd);
-	return sp && sp->old.repl == DRBD_R_ESTABLISHED &&
-	       sp->old.disk == DRBD_D_DISKLESS &&
-	       !drbd_uuid_equal(pd->uuids.current_uuid,
-				pd->dev->uuids.current_uuid);
-}
-
 static void drbd_peer_req_start(struct drbd_peer_req *req)
 {
 	struct drbd_peer_device *pd = req->pd;
@@ -748,7 +751,7 @@ static void drbd_peer_req_start(struct drbd_peer_req *req)
 	smp_wmb();
 	list_del(&req->entry);
 	if (drbd_req_disk(dev) < DRBD_D_INCONSISTENT ||
-	    drbd_disk_lacks_uuid(pd)) {
+	    req->flags & DRBD_PEER_REQ_NO_DISK || drbd_disk_lacks_uuid(pd)) {
 		req->flags |= DRBD_PEER_REQ_NO_DISK;
 		req->flags &= ~DRBD_PEER_REQ_PEER_ACK;
 		req->failed = true;
@@ -792,7 +795,7 @@ int drbd_peer_writes_start(struct drbd_connection *conn)
 			WRITE_ONCE(in->confirm, DRBD_CONFIRM_WANTED);
 		} else if (connected && in->active &&
 			   drbd_peer_req_may_fill_al(req)) {
-			/* It could pin the slot that an older write needs. */
+			/* It could take an older write's activity log slot. */
 			in->al_full = true;
 			break;
 		} else if (!drbd_peer_req_conflicts(req)) {

@@ -1045,7 +1045,7 @@ struct drbd_req *drbd_req_find(struct drbd_device *dev, u64 sector, u64 id)
 	return NULL;
 }
 
-/* The next disk of @node lacks the writes in flight, whatever it has acked. */
+/* A new disk on @node will lack the writes in flight, even the acked ones. */
 void drbd_req_forget_peer(struct drbd_device *dev, int node)
 {
 	struct drbd_req *req;

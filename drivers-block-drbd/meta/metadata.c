@@ -70,7 +70,7 @@ void drbd_volume_uuid_env(struct drbd_device *dev, struct drbd_uuid_env *env)
 	env->disk = s->dev[d].old.disk;
 	env->members = s->old.members;
 	env->removed = dev->forgotten & ~s->old.members;
-	/* Any node may get our generation from one that lacks a write of it. */
+	/* A peer that missed a write may resync any node to our UUID. */
 	env->owed = dev->left_out ? ~0ULL :
 		    dev->crash_owed | dev->orphaned | dev->synced;
 	for (c = 0; c < s->nconn; c++) {
@@ -541,8 +541,8 @@ void drbd_handle_io_error(struct drbd_device *dev)
 
 /*
  * A flush has failed, so completed writes may be lost. Only the bitmap on disk
- * still has the bits of resynced blocks: leave it as it is, and detach whatever
- * on-io-error says. The caller holds a disk reference. Any context.
+ * still has the bits of resynced blocks: leave it as it is, and detach
+ * regardless of on-io-error. The caller holds a disk reference. Any context.
  */
 void drbd_handle_lost_cache(struct drbd_device *dev)
 {

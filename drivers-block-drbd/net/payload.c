@@ -3,7 +3,8 @@
  * Payload bios for peer and resync I/O
  *
  * Data is received directly into the pages that are submitted to the disk, and
- * sent from the pages it was read into. Pages and bios come from mempools.
+ * sent from the pages it was read into. Mempools are the fallback for both
+ * pages and bios.
  */
 
 #include <linux/bio.h>
@@ -15,7 +16,7 @@
 
 /*
  * Each use has its own mempools. I/O of one kind may wait for I/O of a kind
- * further down, here or on the peer, so a shared reserve could deadlock.
+ * listed after it, here or on the peer, so a shared reserve could deadlock.
  */
 enum drbd_payload_use {
 	DRBD_PAYLOAD_READ,	/* read from the disk, or a retried write */
@@ -40,7 +41,7 @@ struct drbd_payload {
 	bool reserve;			/* may have pages of @pool */
 	struct drbd_backing *backing;
 	struct drbd_tracked_io io;	/* for disk-timeout tracking */
-	/* submitted, so that @bio can be failed early */
+	/* submitted in place of @bio, so that @bio can be failed early */
 	struct bio clone;
 	struct bio bio;			/* must be last */
 };
@@ -94,7 +95,7 @@ static struct bio *drbd_payload_alloc_bio(struct drbd_payload_pool *pool,
 	return bio;
 }
 
-/* Allocate without sleeping, in folios as large as there are free. */
+/* Allocate without sleeping, using large folios if any are free. */
 static struct bio *drbd_payload_try_alloc(struct drbd_payload_pool *pool,
 					  u32 bytes)
 {

@@ -127,7 +127,7 @@ struct drbd_incoming {
 	struct list_head held;	/* writes that wait for an earlier epoch */
 	struct list_head ready;	/* writes to be submitted */
 	u32 discarding;		/* discards that have a work item */
-	struct list_head discards; /* queued beyond MAX_DISCARDS */
+	struct list_head discards; /* queued beyond DRBD_MAX_DISCARDS */
 	struct list_head recv_acks; /* writes that are owed a P_RECV_ACK */
 	struct llist_head done;	/* completed by the disk; lockless */
 	mempool_t pool;		/* of struct drbd_peer_req */
@@ -141,10 +141,10 @@ struct drbd_incoming {
 	u32 writing;	/* epoch whose writes may be started */
 	u32 last;	/* epoch that is being received */
 	bool unflushed;	/* drbd_incoming_device.unflushed of any volume */
-	bool al_full;	/* the next write waits for the active ones */
+	bool al_full;	/* activity log may be full; wait until @active is 0 */
 	bool serial;	/* the epoch before @writing had a single write */
 	bool unwritten;	/* a write was dropped or failed after P_RECV_ACK */
-	/* in flight, plus FLUSH_AWAITED; no write starts meanwhile */
+	/* number in flight, plus FLUSH_AWAITED; no write starts meanwhile */
 	atomic_t flushes;
 	enum drbd_confirm confirm;
 	u64 oldest;	/* the peer's block_id of the first unconfirmed write */
@@ -349,7 +349,7 @@ struct drbd_resync {
 	/* when the first was held or the last discard started, in jiffies */
 	unsigned long held_since;
 	u32 discarding;		/* target: discards that have a work item */
-	struct list_head discards; /* queued beyond MAX_DISCARDS */
+	struct list_head discards; /* queued beyond DRBD_MAX_DISCARDS */
 	/* the held requests of the range that can still grow, if known */
 	struct drbd_rs *open_first, *open_last;
 	u32 open_nr;

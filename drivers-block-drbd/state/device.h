@@ -153,8 +153,8 @@ struct drbd_read_counters {
  *   ring of nodes would pass on the same writes forever [S]
  * @left_out: in-sync peers that a P_PEER_ACK omitted since the last new current
  *   UUID [S]
- * @forgotten: nodes removed by forget-peer; peer acks may name a replaced disk,
- *   so ignore that until they resync from us or are in sync [S]
+ * @forgotten: nodes whose slot was released; their disk may have been replaced,
+ *   so ignore them in peer acks until they resync from us or are in sync [S]
  * @doubted: disconnected nodes that a third node may have made UpToDate without
  *   our knowledge; quorum does not rely on them being Outdated [S]
  * @settled: peers that we told to resync from us on becoming stable, see

@@ -106,7 +106,7 @@ enum drbd_request_event {
 struct drbd_dagtag_sent {
 	/* dagtag of the last write that was sent, or of the last P_DAGTAG */
 	u64 last;
-	/* the highest value sent; @last is lower while writes are resent */
+	/* position that the peer is to reach; an idle sender sends it */
 	u64 newest;
 	bool known;	/* false until something was sent on this connection */
 };

@@ -362,6 +362,8 @@ static void do_expect(struct step *s)
 		why = UNREST("not as expected: connected", "n%d", s->node->id);
 	if (flag(s, "idle") && s->node->life && s->node->life->ios)
 		why = UNREST("not as expected: requests are pending", "%d on n%d", s->node->life->ios, s->node->id);
+	if (flag(s, "failed") && s->node->life && !s->node->life->failed)
+		why = UNREST("not as expected: no request has failed", "n%d", s->node->id);
 	for_each_volume(v)
 		if (flag(s, "good") && s->node->vol[v].lowered)
 			why = UNREST("not as expected: a good disk was outdated", "n%d/%d", s->node->id, v);
@@ -956,8 +958,8 @@ static const struct verb verbs[] = {
 	  "create, connect, and skip the initial sync, or only begin it; invalidate: as with 8.4", do_start },
 	{ "wait", "#", "ms", do_wait },
 	{ "settle", "", "wait until all is in sync, or nothing happens for 5 s", do_settle },
-	{ "expect", "n# [primary] [quorum] [secondary] [connected] [alone] [idle] [good] [synced] [uptodate] [diskless] [partial] [marked] [steady] [compatible]",
-	  "fail unless it is so after ms; idle: no request is pending; good: never outdated or resynced; "
+	{ "expect", "n# [primary] [quorum] [secondary] [connected] [alone] [idle] [failed] [good] [synced] [uptodate] [diskless] [partial] [marked] [steady] [compatible]",
+	  "fail unless it is so after ms; idle: no request is pending; failed: one has; good: never outdated or resynced; "
 	  "synced: no disk is Inconsistent; uptodate: all are UpToDate; diskless: volume 0 is; "
 	  "partial: has received less than the size of volume 0; "
 	  "marked: has bits in volume 0; steady: no P_STATE has contradicted the role of its last COMMIT; "
