@@ -85,15 +85,16 @@ static int __init drbd_init(void)
 	if (err)
 		goto err_blkdev;
 	drbd_debugfs_init();
-	err = drbd_proc_init();
-	if (err)
-		goto err_proc;
 	err = drbd_nl_register(drbd_api_dialect());
 	if (err)
 		goto err_family_drbd;
 	err = drbd_nl_register(&drbd_nl_drbd2);
 	if (err)
 		goto err_family_drbd2;
+	/* The tools take /proc/drbd as the sign that the families exist. */
+	err = drbd_proc_init();
+	if (err)
+		goto err_proc;
 	pr_info("drbd: initialized. Version: " DRBD_VERSION
 		" (api:%u/proto:%u-%u)\n",
 		drbd_api_version,
@@ -102,11 +103,11 @@ static int __init drbd_init(void)
 	pr_info("drbd: registered as block device major %d\n", DRBD_MAJOR);
 	return 0;
 
+err_proc:
+	drbd_nl_unregister(&drbd_nl_drbd2);
 err_family_drbd2:
 	drbd_nl_unregister(drbd_api_dialect());
 err_family_drbd:
-	drbd_proc_exit();
-err_proc:
 	drbd_debugfs_exit();
 	unregister_blkdev(DRBD_MAJOR, "drbd");
 err_blkdev:

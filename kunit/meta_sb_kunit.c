@@ -198,10 +198,14 @@ static void sb_live_v09_test(struct kunit *test)
 	KUNIT_EXPECT_MEMEQ(test, out, block, 4096);
 	KUNIT_EXPECT_EQ(test, sb->peers[2].flags, 0x11);
 
-	/* HAVE_BITMAP is never taken from the disk */
+	/* on disk, the bit of HAVE_BITMAP means that the slot is complete */
+	KUNIT_EXPECT_EQ(test, sb->complete, 0);
 	put_unaligned_be32(0x80000001, block + 0x70 + 16);
 	drbd_sb_decode_v09(block, sb);
 	KUNIT_EXPECT_EQ(test, sb->peers[0].flags, 0x00000001);
+	KUNIT_EXPECT_EQ(test, sb->complete, BIT(0));
+	drbd_sb_encode_v09(sb, true, out);
+	KUNIT_EXPECT_MEMEQ(test, out, block, 4096);
 }
 
 static void sb_live_v08_test(struct kunit *test)
@@ -269,10 +273,8 @@ static void wipe_reserved_v09(u8 *block)
 	block[0x3b] &= ~DRBD_MDF_AL_CLEAN;
 	put_unaligned_be32(0x8374026d, block + 0x3c);
 	memset(block + 0x68, 0, 8);
-	for (i = 0; i < 32; i++) {
-		block[0x70 + 32 * i + 16] &= 0x7f;
+	for (i = 0; i < 32; i++)
 		memset(block + 0x70 + 32 * i + 24, 0, 8);
-	}
 	memset(block + 0x570, 0, 4096 - 0x570);
 }
 

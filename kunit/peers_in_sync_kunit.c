@@ -77,7 +77,7 @@ static void mark(struct kunit *test, bool *told, const struct drbd_in_sync_range
 	struct drbd_in_sync_range part;
 	u64 sector = range->sector, sectors = range->sectors;
 
-	while (drbd_in_sync_split(&sector, &sectors, &part)) {
+	while (drbd_in_sync_split(&sector, &sectors, U64_MAX, &part)) {
 		KUNIT_ASSERT_GT(test, part.sectors, 0);
 		KUNIT_ASSERT_EQ(test, part.sector / STEP, (part.sector + part.sectors - 1) / STEP);
 		told[part.sector / STEP] = true;
@@ -123,15 +123,23 @@ static void in_sync_split_test(struct kunit *test)
 	u64 sector = STEP - 16, sectors = STEP + 24;
 	struct drbd_in_sync_range part;
 
-	KUNIT_ASSERT_TRUE(test, drbd_in_sync_split(&sector, &sectors, &part));
+	KUNIT_ASSERT_TRUE(test, drbd_in_sync_split(&sector, &sectors, U64_MAX, &part));
 	KUNIT_EXPECT_EQ(test, part.sector, STEP - 16);
 	KUNIT_EXPECT_EQ(test, part.sectors, 16);
-	KUNIT_ASSERT_TRUE(test, drbd_in_sync_split(&sector, &sectors, &part));
+	KUNIT_ASSERT_TRUE(test, drbd_in_sync_split(&sector, &sectors, U64_MAX, &part));
 	KUNIT_EXPECT_EQ(test, part.sector, STEP);
 	KUNIT_EXPECT_EQ(test, part.sectors, STEP);
-	KUNIT_ASSERT_TRUE(test, drbd_in_sync_split(&sector, &sectors, &part));
+	KUNIT_ASSERT_TRUE(test, drbd_in_sync_split(&sector, &sectors, U64_MAX, &part));
 	KUNIT_EXPECT_EQ(test, part.sectors, 8);
-	KUNIT_EXPECT_FALSE(test, drbd_in_sync_split(&sector, &sectors, &part));
+	KUNIT_EXPECT_FALSE(test, drbd_in_sync_split(&sector, &sectors, U64_MAX, &part));
+
+	/* The device has shrunk. */
+	sector = 0;
+	sectors = 2 * STEP;
+	KUNIT_ASSERT_TRUE(test, drbd_in_sync_split(&sector, &sectors, 64, &part));
+	KUNIT_EXPECT_EQ(test, part.sectors, 64);
+	KUNIT_EXPECT_FALSE(test, drbd_in_sync_split(&sector, &sectors, 64, &part));
+	KUNIT_EXPECT_FALSE(test, drbd_in_sync_split(&sector, &sectors, 8, &part));
 }
 
 static void in_sync_nodes_test(struct kunit *test)

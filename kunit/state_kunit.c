@@ -265,7 +265,7 @@ static void hold_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_state_hold_active(&w->s));
 }
 
-static void fencing_ends_test(struct kunit *test)
+static void fencer_returns_test(struct kunit *test)
 {
 	struct world *w = new_world(test);
 
@@ -273,17 +273,17 @@ static void fencing_ends_test(struct kunit *test)
 	w->conn[1].fencing = DRBD_FENCING_RESOURCE_AND_STONITH;
 	w->conn[0].old.cstate = DRBD_C_CONNECTING;
 	w->conn[0].new.peer_role = DRBD_ROLE_SECONDARY;
-	KUNIT_EXPECT_FALSE(test, drbd_state_fencing_ends(&w->s));
+	KUNIT_EXPECT_FALSE(test, drbd_state_fencer_returns(&w->s));
 	w->conn[0].old.was_primary = true;
-	KUNIT_EXPECT_TRUE(test, drbd_state_fencing_ends(&w->s));
+	KUNIT_EXPECT_TRUE(test, drbd_state_fencer_returns(&w->s));
 	w->conn[0].new.peer_role = DRBD_ROLE_PRIMARY;
-	KUNIT_EXPECT_FALSE(test, drbd_state_fencing_ends(&w->s));
+	KUNIT_EXPECT_FALSE(test, drbd_state_fencer_returns(&w->s));
 	/* Another lost Primary is still away. */
 	w->conn[0].new.peer_role = DRBD_ROLE_SECONDARY;
 	w->conn[1].old.was_primary = true;
 	w->conn[1].old.cstate = DRBD_C_CONNECTING;
 	w->conn[1].new.peer_role = DRBD_ROLE_UNKNOWN;
-	KUNIT_EXPECT_FALSE(test, drbd_state_fencing_ends(&w->s));
+	KUNIT_EXPECT_FALSE(test, drbd_state_fencer_returns(&w->s));
 }
 
 static void stable_test(struct kunit *test)
@@ -443,7 +443,7 @@ static struct kunit_case state_cases[] = {
 	KUNIT_CASE(access_test),
 	KUNIT_CASE(all_quorate_test),
 	KUNIT_CASE(hold_test),
-	KUNIT_CASE(fencing_ends_test),
+	KUNIT_CASE(fencer_returns_test),
 	KUNIT_CASE(stable_test),
 	KUNIT_CASE_PARAM(blocks_io_test, blocks_io_gen_params),
 	KUNIT_CASE_PARAM(replicates_test, replicates_gen_params),

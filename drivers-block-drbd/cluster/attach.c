@@ -373,7 +373,7 @@ static void drbd_attach_install_backing(struct drbd_attach_ctx *a)
 	dev->md_dirty = true;
 	drbd_attach_load_uuids(dev);
 	drbd_attach_advance_dagtag(dev);
-	drbd_bm_mark_partial_nodes(dev, ~0ULL);
+	drbd_bm_mark_partial_nodes(dev, ~dev->sb.complete);
 	for (i = 0; i < DRBD_NODES; i++) {
 		/* A disk without data has nothing that peers could lack. */
 		if (!drbd_uuid_unset(dev->uuids.current_uuid) &&
@@ -580,9 +580,12 @@ static int drbd_attach_setup_disk(struct drbd_attach_ctx *a)
 	}
 	drbd_attach_install_backing(a);
 	drbd_resync_after_end();
-	/* Must be on disk before the first write that is not logged. */
-	if (dev->actlog.al.disabled)
-		drbd_md_sync(dev);
+	/*
+	 * DRBD_MDF_AL_DISABLED must be on disk before the first write that is
+	 * not logged, and DRBD_MDF_PEER_COMPLETE gone before a bit is cleared.
+	 */
+	if ((dev->actlog.al.disabled || dev->sb.complete) && drbd_md_sync(dev))
+		return DRBD_ERR_IO_MD_DISK;
 	drbd_update_limits(dev);
 	if (set_capacity_and_notify(dev->disk, size))
 		drbd_info(dev, "size is %llu KiB\n", size / 2);
@@ -836,7 +839,12 @@ void drbd_volume_release_disk(struct work_struct *work)
 	/* Prefetching extents holds no disk reference. */
 	cancel_work_sync(&dev->actlog.work);
 	if (disk != DRBD_D_DISKLESS) {
-		drbd_bm_write(backing, &dev->bm, &dev->bm_lock);
+		if (!drbd_bm_write(backing, &dev->bm, &dev->bm_lock) &&
+		    disk == DRBD_D_DETACHING) {
+			guard(spinlock_irq)(&dev->res->st.lock);
+			backing->final = true;
+			dev->md_dirty = true;
+		}
 		drbd_md_sync_backing(dev, backing);
 		drbd_set_disk_state(dev, DRBD_D_DISKLESS, DRBD_CHG_HARD,
 				    "go-diskless", NULL);

@@ -146,6 +146,8 @@ static void drbd_state_compute_quorum(struct drbd_states *st, unsigned int d,
 		node->configured = true;
 		node->repl = sp->new.repl;
 		node->disk = sp->new.disk;
+		/* The flag of a peer that is just being lost is out of date. */
+		node->outdated &= sp->old.repl == DRBD_R_OFF;
 		node->bitmap = sp->bitmap;
 		node->tiebreaker = !pd || pd->conf.peer_tiebreaker;
 		node->remote_read = st->s.conn[c].allow_remote_read;

@@ -266,7 +266,7 @@ void drbd_connect_commit(struct drbd_connection *conn)
 	xa_for_each(&conn->peer_devices, i, pd) {
 		pd->notified = 0;
 		pd->detect_due = pd->hs_state && !drbd_conn_is_84(conn);
-		pd->dev->outdated &= !drbd_state_fencing_ends(&st->s);
+		pd->dev->outdated &= !drbd_state_fencer_returns(&st->s);
 		drbd_doubt_absent_nodes(pd);
 	}
 	xa_for_each(&conn->res->connections, i, other)

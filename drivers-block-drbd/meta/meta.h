@@ -92,6 +92,7 @@ struct drbd_backing {
 	struct mutex io; /* superblock and activity log I/O, and @block */
 	/* a resize failed halfway; log and bitmap on disk are invalid */
 	bool torn;
+	bool final;	/* a detach has written the bitmap for the last time */
 	void *block;		/* DRBD_MD_BLOCK_SIZE bytes */
 	struct mutex bitmap_io;	/* one batch of bitmap writes */
 	u64 bitmap_writes;	/* in pages */

@@ -394,6 +394,20 @@ static void drbd_md_fill_superblock(struct drbd_device *dev)
 	memcpy(sb->history, dev->uuids.history, sizeof(sb->history));
 }
 
+/* Mask of the nodes whose slots have all changes since their bitmap UUIDs */
+static u64 drbd_md_complete_nodes(struct drbd_device *dev)
+{
+	const struct drbd_uuid_slot *slots = dev->uuids.slots;
+	u64 nodes = 0;
+	int i;
+
+	for (i = 0; i < DRBD_NODES; i++) {
+		if (slots[i].uuid && slots[i].flags & DRBD_MDF_HAVE_BITMAP)
+			nodes |= drbd_node_mask(i);
+	}
+	return nodes & ~drbd_bm_partial_nodes(dev);
+}
+
 /* Mark activity log and bitmap invalid: a crash then forces a full sync. */
 static void drbd_md_mark_moving(struct drbd_sb *sb)
 {
@@ -418,6 +432,8 @@ int drbd_md_write_superblock(struct drbd_device *dev,
 	spin_lock_irq(&dev->res->st.lock);
 	dev->md_dirty = moving;
 	drbd_md_fill_superblock(dev);
+	/* Until the detach, any write can make a slot incomplete. */
+	dev->sb.complete = backing->final ? drbd_md_complete_nodes(dev) : 0;
 	if (moving)
 		drbd_md_mark_moving(&dev->sb);
 	spin_unlock_irq(&dev->res->st.lock);

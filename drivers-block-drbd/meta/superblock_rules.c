@@ -344,6 +344,7 @@ void drbd_sb_decode_v09(const void *block, struct drbd_sb *sb)
 	sb->effective_size = be64_to_cpu(disk->effective_size);
 	sb->current_uuid = be64_to_cpu(disk->current_uuid);
 	sb->members = be64_to_cpu(disk->members);
+	sb->complete = 0;
 	sb->device_uuid = be64_to_cpu(disk->device_uuid);
 	sb->flags = be32_to_cpu(disk->flags);
 	sb->node_id = be32_to_cpu(disk->node_id);
@@ -358,6 +359,8 @@ void drbd_sb_decode_v09(const void *block, struct drbd_sb *sb)
 		peer->bitmap_dagtag = be64_to_cpu(from->bitmap_dagtag);
 		peer->bitmap_index = be32_to_cpu(from->bitmap_index);
 		peer->flags = be32_to_cpu(from->flags) & ~DRBD_MDF_HAVE_BITMAP;
+		if (be32_to_cpu(from->flags) & DRBD_MDF_PEER_COMPLETE)
+			sb->complete |= drbd_node_mask(i);
 	}
 	for (i = 0; i < DRBD_HISTORY_UUIDS; i++)
 		sb->history[i] = be64_to_cpu(disk->history[i]);
@@ -391,6 +394,8 @@ void drbd_sb_encode_v09(const struct drbd_sb *sb, bool have_bitmap, void *block)
 
 		if (!have_bitmap)
 			flags |= DRBD_MDF_PEER_FULL_SYNC;
+		if (sb->complete & drbd_node_mask(i))
+			flags |= DRBD_MDF_PEER_COMPLETE;
 		to->bitmap_uuid = cpu_to_be64(peer->bitmap_uuid);
 		to->bitmap_dagtag = cpu_to_be64(peer->bitmap_dagtag);
 		to->flags = cpu_to_be32(flags);

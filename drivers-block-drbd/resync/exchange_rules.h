@@ -2,9 +2,10 @@
 /*
  * Bitmap exchange, and UUID updates at the end of a resync
  *
- * A transfer is unidirectional. The caller keeps the bitmap from being resized;
- * bits that are set meanwhile reach the peer by other packets. Finding a run
- * may scan the whole slot; do not hold a spinlock.
+ * A transfer is unidirectional. The bitmap may be resized between two packets,
+ * but not while one is built or merged. No bits may be cleared in a slot that
+ * is being sent; those that are set meanwhile reach the peer by other packets.
+ * Finding a run may scan the whole slot; do not hold a spinlock.
  */
 #ifndef DRBD_EXCHANGE_RULES_H
 #define DRBD_EXCHANGE_RULES_H

@@ -943,7 +943,7 @@ static bool drbd_in_sync_report_range(struct drbd_device *dev,
 	u64 nodes;
 
 	while (drbd_in_sync_split(&note->range.sector, &note->range.sectors,
-				  &part)) {
+				  get_capacity(dev->disk), &part)) {
 		spin_lock_irq(&dev->res->st.lock);
 		nodes = drbd_nodes_in_sync(dev, note->node, &part, false);
 		spin_unlock_irq(&dev->res->st.lock);
@@ -1056,6 +1056,9 @@ int drbd_got_peers_in_sync(struct drbd_connection *conn, int volume,
 
 	from = xa_load(&conn->peer_devices, volume);
 	if (!dev || !from || !drbd_pd_state(from))
+		return 0;
+	/* The sender has not seen this disk yet. */
+	if (drbd_req_disk(dev) == DRBD_D_ATTACHING)
 		return 0;
 	if (!drbd_rs_range_valid(body->sector, body->size,
 				 get_capacity(dev->disk))) {

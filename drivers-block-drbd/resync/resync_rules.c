@@ -598,16 +598,19 @@ bool drbd_in_sync_end(struct drbd_in_sync_walk *walk,
 	return true;
 }
 
-/* Split off the next @part within one extent; false if nothing is left. */
-bool drbd_in_sync_split(u64 *sector, u64 *sectors,
+/*
+ * Split off the next @part within one extent; false if nothing is left. The
+ * device may have shrunk to @capacity while the range was queued.
+ */
+bool drbd_in_sync_split(u64 *sector, u64 *sectors, u64 capacity,
 			struct drbd_in_sync_range *part)
 {
 	u64 border = (in_sync_step(*sector) + 1) << DRBD_IN_SYNC_STEP_SHIFT;
 
-	if (!*sectors)
+	if (!*sectors || *sector >= capacity)
 		return false;
 	part->sector = *sector;
-	part->sectors = min(*sectors, border - *sector);
+	part->sectors = min(*sectors, min(border, capacity) - *sector);
 	*sector += part->sectors;
 	*sectors -= part->sectors;
 	return true;

@@ -250,7 +250,7 @@ unsigned int drbd_in_sync_done(struct drbd_in_sync_walk *walk, u64 sector,
 			       u32 size, struct drbd_in_sync_range *ranges);
 bool drbd_in_sync_end(struct drbd_in_sync_walk *walk,
 		      struct drbd_in_sync_range *range);
-bool drbd_in_sync_split(u64 *sector, u64 *sectors,
+bool drbd_in_sync_split(u64 *sector, u64 *sectors, u64 capacity,
 			struct drbd_in_sync_range *part);
 u64 drbd_in_sync_nodes(enum drbd_disk disk,
 		       const struct drbd_in_sync_peer peers[DRBD_NODES],

@@ -866,13 +866,14 @@ static void hold_for_lost_voter(const struct rule_ctx *at)
 {
 	const struct drbd_state_pd *pd = at->pd;
 
-	if (at->s->new.role != DRBD_ROLE_PRIMARY || !at->s->quorum_on)
+	if (at->s->new.role != DRBD_ROLE_PRIMARY || !at->s->quorum_on ||
+	    !pd->bitmap || pd->old.repl == DRBD_R_OFF ||
+	    pd->new.repl != DRBD_R_OFF)
 		return;
-	if (at->dev->quorum_computed.by_tiebreaker &&
-	    pd->old.disk >= DRBD_D_CONSISTENT && pd->new.disk == DRBD_D_UNKNOWN)
-		at->s->new.resume_held = true;
-	if (at->dev->quorum_computed.borrowed && pd->bitmap &&
-	    pd->old.repl != DRBD_R_OFF && pd->new.repl == DRBD_R_OFF)
+	/* DUnknown includes a disk whose attach or resync may have ended. */
+	if (at->dev->quorum_computed.borrowed ||
+	    (at->dev->quorum_computed.by_tiebreaker &&
+	     pd->new.disk == DRBD_D_UNKNOWN))
 		at->s->new.resume_held = true;
 }
 
@@ -897,14 +898,12 @@ static void suspend_without_data(struct drbd_state_vector *s)
 			gained = gained || !was_primary || !before;
 		}
 	}
-	if (without) {
-		if (lost && s->suspend_on_no_data)
-			s->new.susp_nod = true;
-		return;
-	}
-	if (gained && s->suspend_on_no_data && far_members(s))
+	if (!without && gained && s->suspend_on_no_data && far_members(s))
 		s->new.resume_held = true;
-	s->new.susp_nod = s->new.resume_held;
+	/* resume-io ends the wait for data, but not the hold. */
+	s->new.susp_nod = s->new.resume_held ||
+			  (without && s->suspend_on_no_data &&
+			   (lost || s->new.susp_nod));
 }
 
 /* Is it certain that no disk has missed a write of this Primary? */

@@ -35,6 +35,11 @@
 #define DRBD_MDF_NODE_EXISTS		BIT(16)
 /* the node has a bitmap slot; derived on attach, never in struct drbd_sb */
 #define DRBD_MDF_HAVE_BITMAP		BIT(31)
+/*
+ * The same bit on disk; see &drbd_sb.complete. DRBD 9.3 clears it in each
+ * superblock that it writes, so unlike a new flag, it cannot become stale.
+ */
+#define DRBD_MDF_PEER_COMPLETE		DRBD_MDF_HAVE_BITMAP
 
 enum drbd_disk drbd_md_initial_disk(u32 flags, bool may_be_up_to_date);
 u32 drbd_md_device_flags(const struct drbd_state_vector *s, unsigned int d);

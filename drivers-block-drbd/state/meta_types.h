@@ -173,6 +173,11 @@ struct drbd_sb {
 	u64 effective_size;
 	u64 current_uuid;
 	u64 members;		/* nodes of the partition that had quorum */
+	/*
+	 * nodes whose slots had all changes since their bitmap UUIDs when the
+	 * disk was detached; 0 while it is in use
+	 */
+	u64 complete;
 	u64 device_uuid;	/* set by user space, not interpreted */
 	u32 flags;		/* DRBD_MDF_* */
 	u32 al_nr_extents;	/* number of activity log slots */

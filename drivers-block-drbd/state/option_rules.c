@@ -53,7 +53,6 @@ static const struct drbd_result ret_descs[] = {
 	ROW(NOT_PROTO_C, EINVAL, NONE, "protocol C required"),
 	ROW(NOMEM_BITMAP, ENOMEM, NONE, "out of memory for the bitmap"),
 	ROW(INTEGRITY_ALG, EINVAL, INTEGRITY_ALG, "integrity-alg not available"),
-	ROW(CPU_MASK_PARSE, EINVAL, CPU_MASK, "invalid cpu-mask"),
 	ROW(CSUMS_ALG, EINVAL, CSUMS_ALG, "csums-alg not available"),
 	ROW(VERIFY_ALG, EINVAL, VERIFY_ALG, "verify-alg not available"),
 	ROW(CSUMS_RESYNC_RUNNING, EBUSY, CSUMS_ALG, "cannot change csums-alg during a resync"),

@@ -42,7 +42,6 @@ enum drbd_ret {
 	DRBD_ERR_NOT_PROTO_C = 139,
 	DRBD_ERR_NOMEM_BITMAP = 140,
 	DRBD_ERR_INTEGRITY_ALG = 141,
-	DRBD_ERR_CPU_MASK_PARSE = 143,
 	DRBD_ERR_CSUMS_ALG = 144,
 	DRBD_ERR_VERIFY_ALG = 146,
 	DRBD_ERR_CSUMS_RESYNC_RUNNING = 148,
@@ -87,7 +86,6 @@ enum drbd_ret_attr {
 	DRBD_RET_ATTR_VERIFY_ALG,
 	DRBD_RET_ATTR_FENCING,
 	DRBD_RET_ATTR_ON_CONGESTION,
-	DRBD_RET_ATTR_CPU_MASK,
 	DRBD_RET_ATTR_PEER_NODE_ID,
 };
 
@@ -330,7 +328,7 @@ struct drbd_peer_device_conf {
 	/* target delay in 1/10 s, used if @c_fill_target is 0 */
 	u32 c_delay_target;
 	u32 c_fill_target;	/* target number of sectors in flight */
-	u32 c_max_rate;		/* upper limit of the controller in KiB/s */
+	u32 c_max_rate;		/* controller's limit in KiB/s, 0 for none */
 	/* KiB/s below which resync is not throttled; 0: never throttle */
 	u32 c_min_rate;
 	bool bitmap;		/* keep a bitmap for this peer */

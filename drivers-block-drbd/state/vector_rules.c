@@ -267,7 +267,7 @@ bool drbd_state_peer_is_primary(const struct drbd_state_vector *s)
  * Secondary? That ends the outdate command which keep_disk_fenced() enforces,
  * so that the disk may ask the peers that have connected before for a resync.
  */
-bool drbd_state_fencing_ends(const struct drbd_state_vector *s)
+bool drbd_state_fencer_returns(const struct drbd_state_vector *s)
 {
 	bool returns = false;
 	unsigned int c;

@@ -16,7 +16,7 @@ static void same(const struct drbd_sb *a, const struct drbd_sb *b, u32 flags)
 	CHECK(a->v08 == b->v08 && a->effective_size == b->effective_size && a->current_uuid == b->current_uuid);
 	CHECK(a->members == b->members && a->device_uuid == b->device_uuid && (a->flags & flags) == b->flags);
 	CHECK(a->al_nr_extents == b->al_nr_extents && a->la_peer_max_bio_size == b->la_peer_max_bio_size);
-	CHECK(a->node_id == b->node_id && !memcmp(&a->layout, &b->layout, sizeof(a->layout)));
+	CHECK(a->complete == b->complete && a->node_id == b->node_id && !memcmp(&a->layout, &b->layout, sizeof(a->layout)));
 	CHECK(!memcmp(a->peers, b->peers, sizeof(a->peers)) && !memcmp(a->history, b->history, sizeof(a->history)));
 }
 
