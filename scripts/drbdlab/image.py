@@ -1,5 +1,6 @@
 """The initial RAM file system of a test machine: busybox, the agent, kernel modules, init.sh."""
 
+import functools
 import os
 import pathlib
 import subprocess
@@ -68,6 +69,12 @@ def build_lazy_ipi():
 def build_write_cache():
     """Path of the library that gives the disks of User Mode Linux a volatile cache."""
     return build("write-cache", "-shared", "-fPIC")
+
+
+@functools.cache
+def tsc_khz():
+    """Frequency of the host's time stamp counter."""
+    return int(subprocess.run([build("tsc-khz")], check=True, capture_output=True).stdout)
 
 
 def cpio_entry(name, mode, data=b"", rdev=(0, 0)):

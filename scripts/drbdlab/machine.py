@@ -138,6 +138,8 @@ class Machine:
         port = self.directory / "agent.sock"
         qmp = self.directory / "qmp.sock"
         accel = {"kvm": "kvm", "tcg": "tcg,thread=multi,tb-size=256", "icount": "tcg,tb-size=256"}[self.accel]
+        # An emulated machine often fails to calibrate its clock. It then has only jiffies, and ticks even while idle.
+        clock = f"tsc_early_khz={image.tsc_khz()} " if self.accel == "tcg" else ""
         argv = [
             "qemu-system-x86_64", "-name", self.name, "-nodefaults", "-no-user-config",
             "-display", "none", "-no-reboot", "-machine", "q35", "-accel", accel,
@@ -148,7 +150,7 @@ class Machine:
             "-initrd", str(image.initramfs(self.kernel, self.engine)),
             "-append", "console=ttyS0 panic=-1 oops=panic nokaslr mitigations=off tsc=reliable "
                        f"no_timer_check lab.node={self.number} lab.nics={self.lab.nics} "
-                       + self.options,
+                       + clock + self.options,
             "-chardev", f"file,id=console,path={self.console},append=on",
             "-serial", "chardev:console",
             "-chardev", f"socket,id=agent,path={port},server=on,wait=off",
