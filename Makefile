@@ -73,8 +73,7 @@ scenarios: ## cluster scenarios; T=name chooses, ALL=1 takes the long ones, too;
 
 bench: ## speed as ratios, measured in one run
 	@scripts/build-kernel uml-release release uml
-	@scripts/bench
-	@scripts/bench --kernel release --smp 2 --only write,read,resync
+	@scripts/bench; status=$$?; scripts/bench --kernel release --smp 2 --only write,read,resync && exit $$status
 
 mbox: ## one threaded mbox a part, accepted by b4 and git am
 	@scripts/mbox --check

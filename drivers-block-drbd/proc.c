@@ -21,24 +21,7 @@
 #include "state/device.h"
 #include "transport/transport.h"
 
-static void drbd_proc_show_devices(struct seq_file *seq)
-{
-	unsigned long minor, expected = 0;
-	struct drbd_device *dev;
-
-	for (minor = 0; (dev = drbd_minor_find_from(&minor)); minor++) {
-		if (drbd_resource_is_84(dev->res) && !dev->unregistered) {
-			if (minor != expected)
-				seq_putc(seq, '\n');
-			expected = minor + 1;
-			drbd_proc_show_device(seq, dev, !dev->res->node_id);
-		}
-		drbd_device_put(dev);
-		cond_resched();
-	}
-}
-
-static int drbd_proc_show(struct seq_file *seq, void *unused)
+static void drbd_proc_show_version(struct seq_file *seq)
 {
 	if (drbd_api_version == 1)
 		seq_printf(seq, "version: %s (api:1/proto:%u-%u) (compat 8.4) core: %s\n",
@@ -62,14 +45,69 @@ static int drbd_proc_show(struct seq_file *seq, void *unused)
 		drbd_transport_show_classes(seq);
 		seq_putc(seq, '\n');
 	}
-	drbd_proc_show_devices(seq);
+}
+
+/*
+ * Each run of a tool reads the first page for the version, so a read must not
+ * format more devices than it returns. Position 0 is the version, and position
+ * n + 1 the first listed device with a minor of at least n.
+ */
+static void *drbd_proc_start(struct seq_file *seq, loff_t *pos)
+{
+	struct drbd_device *dev;
+	unsigned long minor;
+
+	if (!*pos)
+		return SEQ_START_TOKEN;
+	for (minor = *pos - 1; (dev = drbd_minor_find_from(&minor)); minor++) {
+		if (drbd_resource_is_84(dev->res) && !dev->unregistered)
+			break;
+		drbd_device_put(dev);
+	}
+	return dev;
+}
+
+static void drbd_proc_stop(struct seq_file *seq, void *v)
+{
+	if (v && v != SEQ_START_TOKEN)
+		drbd_device_put(v);
+}
+
+static void *drbd_proc_next(struct seq_file *seq, void *v, loff_t *pos)
+{
+	struct drbd_device *dev = v;
+
+	*pos = v == SEQ_START_TOKEN ? 1 : dev->minor + 2;
+	drbd_proc_stop(seq, v);
+	return drbd_proc_start(seq, pos);
+}
+
+static int drbd_proc_show(struct seq_file *seq, void *v)
+{
+	struct drbd_device *dev = v;
+
+	if (v == SEQ_START_TOKEN) {
+		drbd_proc_show_version(seq);
+		return 0;
+	}
+	/* An empty line stands for minors that were skipped. */
+	if (dev->minor + 1 != seq->index)
+		seq_putc(seq, '\n');
+	drbd_proc_show_device(seq, dev, !dev->res->node_id);
 	return 0;
 }
 
+static const struct seq_operations drbd_proc_ops = {
+	.start = drbd_proc_start,
+	.next = drbd_proc_next,
+	.stop = drbd_proc_stop,
+	.show = drbd_proc_show,
+};
+
 int drbd_proc_init(void)
 {
-	return proc_create_single("drbd", 0444, NULL, drbd_proc_show) ? 0 :
-									-ENOMEM;
+	return proc_create_seq("drbd", 0444, NULL, &drbd_proc_ops) ? 0 :
+								     -ENOMEM;
 }
 
 void drbd_proc_exit(void)

@@ -96,6 +96,8 @@ static void order_chain_test(struct kunit *test)
 	/* both of 10, and the one of 11 that is connected */
 	KUNIT_EXPECT_EQ(test, drbd_resync_after_apply(devices, 8, true), 3);
 	KUNIT_EXPECT_EQ(test, table->peers[1][1].pause, 0);
+	KUNIT_EXPECT_TRUE(test, devices[0].changed && devices[1].changed);
+	KUNIT_EXPECT_FALSE(test, devices[2].changed || devices[3].changed);
 	KUNIT_EXPECT_EQ(test, drbd_resync_after_apply(devices, 8, true), 0);
 	KUNIT_EXPECT_EQ(test, drbd_resync_after_apply(devices, 8, false), 0);
 	follow_flags(table);

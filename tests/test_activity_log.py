@@ -59,6 +59,30 @@ def test_hot_writes_pass_cold_ones(cluster):
     finish(lab, resource)
 
 
+def test_hot_writes_pass_cold_ones_on_the_peer(cluster):
+    """The Secondary has a volatile cache, and flushes the epochs of hot writes while a cold one waits there."""
+    lab, resource = bring_up(cluster, 2)
+    node, peer = lab
+    assert peer.sh("cat /sys/block/drbd0/slaves/*/queue/write_cache").count("write back") == 2
+    hot = "dd if=/dev/urandom of=/dev/drbd0 bs=4k count=5 oflag=direct"
+    node.sh(hot)
+    # The last close would wait for all barrier acks.
+    holder = node.spawn("exec sleep infinity 3>/dev/drbd0")
+    peer.sh("dmsetup suspend --nolockfs meta")
+    cold = node.spawn(f"dd if=/dev/urandom of=/dev/drbd0 bs=4k count=1 seek={10 * EXTENT} oflag=direct")
+    peer.wait_until("drbdsetup status --statistics r0 | grep -qw unacked:1")
+    node.sh(hot, timeout=120)
+    assert cold.rc is None
+    peer.sh("dmsetup resume meta")
+    cold.check(120)
+    holder.kill()
+    holder.wait()
+    resource.secondary(node)
+    written = "for e in 0 10; do dd if=/dev/mapper/sparse bs=4M skip=$e count=1 iflag=direct; done | md5sum"
+    assert len(set(lab.all(written))) == 1
+    finish(lab, resource)
+
+
 @long
 def test_transactions(cluster):
     """Only the first one and those that evict have a preflush, and a sequential writer needs few."""

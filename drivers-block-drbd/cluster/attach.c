@@ -321,15 +321,13 @@ static void drbd_attach_load_uuids(struct drbd_device *dev)
 static void drbd_attach_advance_dagtag(struct drbd_device *dev)
 {
 	struct drbd_resource *res = dev->res;
-	u64 before = res->dagtag.now, peers = 0;
+	u64 before = res->dagtag.now, peers = res->data_peers;
 	struct drbd_connection *conn;
 	unsigned long i;
 
 	drbd_dagtag_attach(&res->dagtag, drbd_uuid_max_dagtag(&dev->uuids));
 	if (res->dagtag.now == before)
 		return;
-	xa_for_each(&res->devices, i, dev)
-		peers |= drbd_io_state(dev)->send_data;
 	xa_for_each(&res->connections, i, conn)
 		conn->out.want_dagtag |= !!(peers & drbd_node_mask(i));
 }
@@ -471,7 +469,7 @@ static void drbd_attach_merge_resync_bits(struct drbd_device *dev)
 {
 	u64 peers = drbd_md_resync_peers(&dev->sb);
 	struct drbd_bm_range bits;
-	unsigned int slot, page;
+	unsigned int page;
 	u32 split, sources = 0;
 	int i;
 
@@ -479,14 +477,14 @@ static void drbd_attach_merge_resync_bits(struct drbd_device *dev)
 		if (!(peers & drbd_node_mask(i)))
 			continue;
 		sources |= BIT(dev->sb.peers[i].bitmap_index);
-		for (slot = 0; slot < dev->bm.layout.slots; slot++)
-			drbd_bm_slot_merge(dev, dev->sb.peers[i].bitmap_index,
-					   slot);
+		drbd_bm_slot_merge(dev, dev->sb.peers[i].bitmap_index,
+				   DRBD_BM_ALL_SLOTS);
 	}
 	for (page = 1; sources && page < dev->bm.layout.pages; page++) {
 		split = drbd_bm_split_slots(&dev->bm.layout, page, sources,
 					    &bits);
 		drbd_bm_slots_set(dev, split, bits);
+		cond_resched();
 	}
 }
 

@@ -253,10 +253,11 @@ void drbd_connect_commit(struct drbd_connection *conn)
 	struct drbd_connection *other;
 	struct drbd_peer_device *pd;
 	unsigned long i;
+	bool unfence;
 
 	lockdep_assert_held(&conn->res->st.lock);
-
 	drbd_connect_propose(conn, true);
+	unfence = drbd_state_fencer_returns(&st->s);
 	conn->connects++;
 	WRITE_ONCE(conn->handshakes, 0);
 	/* If the connection has failed meanwhile, the next one needs it. */
@@ -266,7 +267,7 @@ void drbd_connect_commit(struct drbd_connection *conn)
 	xa_for_each(&conn->peer_devices, i, pd) {
 		pd->notified = 0;
 		pd->detect_due = pd->hs_state && !drbd_conn_is_84(conn);
-		pd->dev->outdated &= !drbd_state_fencer_returns(&st->s);
+		pd->dev->outdated &= !unfence;
 		drbd_doubt_absent_nodes(pd);
 	}
 	xa_for_each(&conn->res->connections, i, other)
@@ -280,7 +281,6 @@ void drbd_handshake_arm_compare(struct drbd_connection *conn)
 	unsigned long i;
 
 	lockdep_assert_held(&conn->res->st.lock);
-
 	xa_for_each(&conn->peer_devices, i, pd)
 		pd->consider_resync = true;
 }

@@ -600,12 +600,41 @@ static bool drbd_name_real_generation(struct drbd_peer_device *pd)
 }
 
 /*
+ * Did discard-zero-changes choose this disk only because we reported our bits
+ * too early? A write gets them when it retires, or with its P_PEER_ACK.
+ */
+static bool drbd_changes_unreported(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	int node = pd->conn->node_id;
+	struct drbd_connection *conn;
+	struct drbd_peer_req *req;
+	unsigned long i;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	if (!(pd->hs.notices & DRBD_HS_INITIAL_SPLIT_BRAIN) ||
+	    pd->conn->conf.after_sb_0p != DRBD_ASB_DISCARD_ZERO ||
+	    !drbd_strategy_is_target(pd->hs.d.strategy) || pd->told.bits)
+		return false;
+	xa_for_each(&dev->res->connections, i, conn) {
+		list_for_each_entry(req, &conn->in.order, order) {
+			/* A failed write may never get a P_PEER_ACK. */
+			if (req->pd->dev == dev && !req->failed)
+				return true;
+		}
+	}
+	return drbd_req_missed_by_peer(dev, node) ||
+	       drbd_volume_out_of_sync(dev, node);
+}
+
+/*
  * The UUID flags are sent before those of the peer are known, which may show
  * that our bits are no reason to be the source (see drbd_uuid_own_flags()): a
  * crashed Primary brings its own resync, bits from before our start must not
  * win a tie or against a peer that stayed up, and two copies of the same
  * Primary's disk are equal. Or they show that a claim is missing. Returns true
- * if the handshake must be repeated with other flags or another bitmap UUID.
+ * if the handshake must be repeated with other flags, bits or bitmap UUID.
  */
 bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 {
@@ -615,7 +644,7 @@ bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 	u64 flags;
 
 	guard(spinlock_irq)(&dev->res->st.lock);
-	if (drbd_name_real_generation(pd))
+	if (drbd_name_real_generation(pd) || drbd_changes_unreported(pd))
 		return true;
 	drbd_volume_uuid_env(dev, &env);
 	/*

@@ -168,7 +168,8 @@ static void drbd_epoch_flush(struct drbd_connection *conn)
 /*
  * Must the writes in flight complete before the next epoch starts? Its writes
  * can only depend on writes that the Primary has completed. With protocol C we
- * have completed those too, so they are stable unless they need a flush.
+ * have completed those too, so they are stable unless they need a flush. Cold
+ * writes need none; see drbd_peer_req_set_cold().
  */
 static bool drbd_epoch_must_drain(struct drbd_connection *conn)
 {
@@ -177,7 +178,8 @@ static bool drbd_epoch_must_drain(struct drbd_connection *conn)
 
 	return in->confirm || in->al_full ||
 	       (order != DRBD_ORDER_NONE && in->async) ||
-	       (order == DRBD_ORDER_FLUSH && in->unflushed);
+	       (order == DRBD_ORDER_FLUSH && in->unflushed &&
+		in->active > in->cold);
 }
 
 /*
@@ -478,9 +480,9 @@ static bool drbd_acks_collect(struct drbd_connection *conn,
 			req = llist_entry(*done, struct drbd_peer_req, done);
 			*done = (*done)->next;
 			drbd_peer_req_finish(req, connected);
-			if (!in->active && (in->writing != in->last ||
-					    in->confirm || in->al_full ||
-					    drbd_epoch_flush_early(conn)))
+			if (in->active == in->cold &&
+			    (in->writing != in->last || in->confirm ||
+			     in->al_full || drbd_epoch_flush_early(conn)))
 				drbd_incoming_kick(conn);
 		} else if (!drbd_acks_add_stable(conn, connected)) {
 			return false;
@@ -790,6 +792,9 @@ static void drbd_peer_req_update_bitmap(struct drbd_peer_req *req, bool acked,
 				   peers.targets, slot_node,
 				   dev->bm.layout.slots, plan);
 		plan->clear &= ~peers.kept_slots;
+		/* With no bits to clear, the writes need not take bm_lock. */
+		scoped_guard(spinlock, &dev->bm_lock)
+			plan->clear &= drbd_bm_slots_with_bits(&dev->bm);
 		/*
 		 * Our source lacks the write, so it may overwrite it on its
 		 * other targets, and one of those may become our next source.
@@ -972,6 +977,9 @@ void drbd_peer_writes_mark_replaced(struct drbd_device *dev, u64 sector,
 
 	lockdep_assert_held(&dev->res->st.lock);
 
+	/* A write whose peer ack can clear bits still holds its extents. */
+	if (!drbd_actlog_in_use(dev, sector, bytes))
+		return;
 	xa_for_each(&dev->res->connections, node, conn) {
 		list_for_each_entry(req, &conn->in.order, order) {
 			if (drbd_peer_req_done_in(req, dev, sector, bytes))

@@ -338,6 +338,8 @@ struct drbd_peer_req {
 	u64 begun;			/* time of arrival, in jiffies */
 	/* a concurrent local write covers it; acknowledge it unwritten */
 	bool superseded;
+	/* later epochs may overtake it; see drbd_peer_req_set_cold() */
+	bool cold;
 	bool failed;
 };
 

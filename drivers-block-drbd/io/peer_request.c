@@ -230,6 +230,17 @@ static void drbd_peer_req_mark_other_slots(const struct drbd_peer_req *req)
 			req->bytes);
 }
 
+/*
+ * With protocol C, the flush of an epoch does not wait for the writes that wait
+ * for the activity log, as that would hold up all later ones. If its epoch has
+ * ended when such a write gets its extents, it is written with REQ_FUA instead.
+ */
+static void drbd_peer_req_set_cold(struct drbd_peer_req *req, bool cold)
+{
+	req->pd->conn->in.cold += cold - req->cold;
+	req->cold = cold;
+}
+
 /* The write has its extents, or needs none. */
 static void drbd_peer_req_ready(struct drbd_peer_req *req)
 {
@@ -257,6 +268,10 @@ static void drbd_peer_req_got_extents(struct drbd_al_ref *ex, bool ok)
 
 	guard(spinlock_irq)(&conn->res->st.lock);
 	req->flags |= DRBD_PEER_REQ_IN_AL;
+	if (req->epoch == conn->in.last)
+		drbd_peer_req_set_cold(req, false);
+	if (req->cold)
+		req->opf |= REQ_FUA;
 	drbd_peer_req_ready(req);
 	req->failed |= !ok;
 	drbd_incoming_kick(conn);
@@ -275,6 +290,9 @@ static void drbd_peer_req_get_extents(struct drbd_peer_req *req)
 	} else {
 		req->stage = DRBD_PEER_REQ_WAIT_AL;
 		req->ex.got = drbd_peer_req_got_extents;
+		if (req->bio && !req->pd->conn->in.async &&
+		    dev->res->write_order == DRBD_ORDER_FLUSH)
+			drbd_peer_req_set_cold(req, true);
 		drbd_actlog_get_async(dev, &req->ex, true);
 	}
 }
@@ -304,6 +322,7 @@ static void drbd_peer_req_retire(struct drbd_peer_req *req)
 		drbd_incoming_epoch(in, req->epoch)->active--;
 		in->active--;
 	}
+	drbd_peer_req_set_cold(req, false);
 	if (req->flags & DRBD_PEER_REQ_WRITE_ACK)
 		req->pd->in.unacked--;
 	if (req->failed && req->flags & DRBD_PEER_REQ_RECV_ACK)

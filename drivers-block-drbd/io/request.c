@@ -945,6 +945,20 @@ void drbd_req_confirm_generation(struct drbd_device *dev)
 			      DRBD_NO_NODE);
 }
 
+static u64 drbd_data_peers(const struct drbd_state_vector *s)
+{
+	unsigned int c, d;
+	u64 nodes = 0;
+
+	for (d = 0; d < s->ndev; d++) {
+		for (c = 0; c < s->nconn; c++) {
+			if (drbd_state_replicates(&drbd_state_pd(s, d, c)->old))
+				nodes |= drbd_node_mask(s->conn[c].node_id);
+		}
+	}
+	return nodes;
+}
+
 /* Apply a just committed state change to the requests. */
 void drbd_req_state_changed(struct drbd_resource *res)
 {
@@ -954,6 +968,7 @@ void drbd_req_state_changed(struct drbd_resource *res)
 
 	lockdep_assert_held(&res->st.lock);
 
+	res->data_peers = drbd_data_peers(&res->st.s);
 	rcu_read_lock();
 	drbd_for_each_connection_rcu(res, i, conn) {
 		if (conn->out.walk)

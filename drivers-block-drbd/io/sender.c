@@ -239,19 +239,12 @@ static struct drbd_req *drbd_sender_peek(struct drbd_connection *conn)
 void drbd_sender_skip_write(struct drbd_connection *conn, u64 dagtag)
 {
 	u64 node = drbd_node_mask(conn->node_id);
-	struct drbd_device *dev;
-	unsigned long i;
 
 	lockdep_assert_held(&conn->res->st.lock);
 
-	if (!conn->out.sent.known)
-		return;
-	xa_for_each(&conn->res->devices, i, dev) {
-		if (drbd_io_state(dev)->send_data & node) {
-			conn->out.sent.newest = dagtag;
-			conn->res->senders_due |= node;
-			return;
-		}
+	if (conn->out.sent.known && conn->res->data_peers & node) {
+		conn->out.sent.newest = dagtag;
+		conn->res->senders_due |= node;
 	}
 }
 

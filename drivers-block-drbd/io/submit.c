@@ -13,6 +13,7 @@
 
 #include <linux/bio.h>
 #include <linux/blkdev.h>
+#include <linux/delay.h>
 #include <linux/hashtable.h>
 #include <linux/sizes.h>
 #include <linux/slab.h>
@@ -29,6 +30,11 @@
 #define BATCH_BYTES	SZ_128K
 /* With this many writes in flight, further ones are batched by the worker. */
 #define BUSY_WRITES	2
+/* With more, it pauses as long as starting this many takes, up to a limit. */
+#define GATHER_WRITES	4
+#define GATHER_MAX_US	1000
+/* It stops that after this many batches with few writes in flight. */
+#define GATHER_BATCHES	16
 /* A lower max-io-depth is enforced for local reads too. */
 #define DIRECT_READ_DEPTH	8000
 
@@ -1023,20 +1029,50 @@ static void drbd_submit_defer(struct drbd_device *dev, struct bio_list *bios)
 	drbd_submit_kick(dev);
 }
 
+/*
+ * Starting @blocks of 4 KiB has taken @ns. Much of that is spent once per
+ * batch, so with a deep queue, let the next batch fill. The pause follows the
+ * speed of the CPU, not the latency of the peers, and shrinks as batches or
+ * writes get larger.
+ *
+ * If the submitter is the bottleneck, the queue looks shallow although it is
+ * not. So this only ends after several batches with few writes in flight.
+ */
+static void drbd_gather_writes(struct drbd_device *dev, u64 ns,
+			       unsigned int blocks)
+{
+	u32 us = min_t(u64, div_u64(GATHER_WRITES * ns, blocks),
+		       GATHER_MAX_US * NSEC_PER_USEC);
+
+	us /= NSEC_PER_USEC;
+	if (READ_ONCE(dev->in_flight[WRITE]) > BUSY_WRITES &&
+	    READ_ONCE(dev->io.send_data))
+		WRITE_ONCE(dev->gathering, GATHER_BATCHES);
+	else if (dev->gathering)
+		WRITE_ONCE(dev->gathering, dev->gathering - 1);
+	if (dev->gathering && us)
+		usleep_range_idle(us, us + us / 4);
+}
+
 /* Submit the bios of drbd_submit_defer(). Returns false if there are none. */
 static bool drbd_req_process_deferred(struct drbd_device *dev)
 {
 	struct bio *next, *bio = xchg(&dev->deferred, NULL);
 	struct bio_list bios = BIO_EMPTY_LIST;
+	unsigned int blocks = 0;
+	u64 start;
 
 	if (!bio)
 		return false;
+	start = ktime_get_ns();
 	for (; bio; bio = next) {
+		blocks += bio->bi_iter.bi_size / SZ_4K ?: 1;
 		next = bio->bi_next;
 		bio_list_add_head(&bios, bio);
 	}
 	while (!bio_list_empty(&bios))
 		drbd_submit_batch(dev, &bios, false);
+	drbd_gather_writes(dev, ktime_get_ns() - start, blocks);
 	return true;
 }
 
@@ -1253,13 +1289,13 @@ static bool drbd_plug_write(struct drbd_device *dev, struct bio_list *bios)
 
 /*
  * A stream of writes without a plug would cost a critical section and a
- * packet for each. Let them gather for as long as it takes to wake the worker.
+ * packet for each. Let them gather until the worker takes them.
  */
 static bool drbd_write_can_gather(struct drbd_device *dev)
 {
-	return !current->plug &&
-	       READ_ONCE(dev->in_flight[WRITE]) >= BUSY_WRITES &&
-	       READ_ONCE(dev->io.send_data);
+	return !current->plug && READ_ONCE(dev->io.send_data) &&
+	       (READ_ONCE(dev->in_flight[WRITE]) >= BUSY_WRITES ||
+		READ_ONCE(dev->gathering));
 }
 
 void drbd_submit_bio(struct bio *bio)

@@ -690,9 +690,10 @@ void drbd_oos_update_peer(struct drbd_device *dev, int node, u64 sector,
 {
 	int slot = READ_ONCE(dev->uuids.slots[node].bitmap_index);
 
-	if (slot >= 0)
-		drbd_oos_update(dev, set ? BIT(slot) : 0, set ? 0 : BIT(slot),
-				sector, bytes);
+	if (slot < 0)
+		return;
+	drbd_oos_update(dev, set ? BIT(slot) : 0, set ? 0 : BIT(slot), sector,
+			bytes);
 	/* Pairs with the acquire in drbd_bitmap_write(). */
 	if (set) {
 		atomic_inc_return_release(&dev->bits_set);

@@ -218,12 +218,11 @@ static void drbd_bm_slot_copy(struct drbd_device *dev, int from, int to)
 		      DRBD_BM_ALL_BITS, from);
 }
 
-/* OR slot @from into slot @to. */
-void drbd_bm_slot_merge(struct drbd_device *dev, int from, int to)
+/* OR slot @from into the slots in the mask @slots. */
+void drbd_bm_slot_merge(struct drbd_device *dev, int from, u32 slots)
 {
 	guard(rwsem_read)(&dev->bm_size);
-	drbd_bm_apply(dev, DRBD_BM_OP_MERGE, drbd_bm_slot_mask(to),
-		      DRBD_BM_ALL_BITS, from);
+	drbd_bm_apply(dev, DRBD_BM_OP_MERGE, slots, DRBD_BM_ALL_BITS, from);
 }
 
 /* Clear all slots and write the bitmap; the caller holds a disk reference. */
@@ -288,10 +287,12 @@ void drbd_volume_move_bitmaps(struct drbd_device *dev,
 
 	if ((!moves->clear && !moves->nr_copies) || !drbd_get_ldev(dev))
 		return;
-	for (i = 0; i < moves->nr_copies; i++)
-		drbd_bm_slot_merge(dev,
-				   slots[moves->copies[i].from].bitmap_index,
-				   slots[moves->copies[i].to].bitmap_index);
+	for (i = 0; i < moves->nr_copies; i++) {
+		int from = slots[moves->copies[i].from].bitmap_index;
+		int to = slots[moves->copies[i].to].bitmap_index;
+
+		drbd_bm_slot_merge(dev, from, drbd_bm_slot_mask(to));
+	}
 	if (!drbd_bitmap_write(dev))
 		goto out;
 	scoped_guard(spinlock_irq, &dev->res->st.lock)
@@ -339,11 +340,12 @@ void drbd_bm_apply_handshake(struct drbd_peer_device *pd,
 	case DRBD_BITMAP_KEEP:
 		break;
 	case DRBD_BITMAP_COPY:
-		drbd_bm_slot_merge(dev, slots[todo.from].bitmap_index, slot);
+		drbd_bm_slot_merge(dev, slots[todo.from].bitmap_index,
+				   drbd_bm_slot_mask(slot));
 		drbd_bm_slot_copy_recheck(dev, &todo, slot);
 		break;
 	case DRBD_BITMAP_COPY_FREE:
-		drbd_bm_slot_merge(dev, todo.from, slot);
+		drbd_bm_slot_merge(dev, todo.from, drbd_bm_slot_mask(slot));
 		break;
 	case DRBD_BITMAP_CLEAR:
 		scoped_guard(spinlock_irq, &dev->res->st.lock)
@@ -359,7 +361,8 @@ void drbd_bm_apply_handshake(struct drbd_peer_device *pd,
 	}
 	for (from = 0; from < DRBD_NODES; from++) {
 		if (todo.merge & drbd_node_mask(from))
-			drbd_bm_slot_merge(dev, slots[from].bitmap_index, slot);
+			drbd_bm_slot_merge(dev, slots[from].bitmap_index,
+					   drbd_bm_slot_mask(slot));
 	}
 	/* The new bitmap UUID must not reach the disk without its bits. */
 	if ((todo.op != DRBD_BITMAP_KEEP || todo.merge) &&

@@ -458,6 +458,19 @@ struct drbd_bm_changed drbd_bm_update(struct drbd_bitmap *bm,
 	return changed;
 }
 
+/* Mask of the slots that have at least one bit set. */
+u32 drbd_bm_slots_with_bits(const struct drbd_bitmap *bm)
+{
+	unsigned int slot;
+	u32 slots = 0;
+
+	for (slot = 0; slot < bm->layout.slots; slot++) {
+		if (bm->weight[slot])
+			slots |= BIT(slot);
+	}
+	return slots;
+}
+
 /* Record that a write of peer @node has set bits in @slots. */
 void drbd_bm_note_writer(struct drbd_bitmap *bm, u32 slots, int node)
 {
@@ -491,7 +504,7 @@ u64 drbd_bm_copy(struct drbd_bitmap *bm, int from, int to,
 
 	if (!bm_slot_valid(bm, from) || !bm_slot_valid(bm, to))
 		return 0;
-	if (bm_slot_uniform(bm, from, false))
+	if (drbd_bm_find(bm, from, bits, true) == DRBD_BM_NONE)
 		return merge ? 0 : drbd_bm_clear(bm, to, bits);
 	bits = bm_clip_range(bm, bits);
 	for (index = bits.start / 32; 32 * index < bits.end; index++) {

@@ -115,6 +115,7 @@ u64 drbd_bm_clear(struct drbd_bitmap *bm, int slot, struct drbd_bm_range bits);
 struct drbd_bm_changed drbd_bm_update(struct drbd_bitmap *bm,
 				      u32 set, struct drbd_bm_range touched,
 				      u32 clear, struct drbd_bm_range covered);
+u32 drbd_bm_slots_with_bits(const struct drbd_bitmap *bm);
 void drbd_bm_note_writer(struct drbd_bitmap *bm, u32 slots, int node);
 u32 drbd_bm_written_by_others(const struct drbd_bitmap *bm, int node);
 u64 drbd_bm_copy(struct drbd_bitmap *bm, int from, int to,

@@ -241,7 +241,7 @@ void drbd_bm_slots_set(struct drbd_device *dev, u32 slots,
 void drbd_bm_clear_tail(struct drbd_device *dev, u64 start);
 u64 drbd_bm_slot_find(const struct drbd_bitmap *bm, int slot,
 		      struct drbd_bm_range bits, bool set);
-void drbd_bm_slot_merge(struct drbd_device *dev, int from, int to);
+void drbd_bm_slot_merge(struct drbd_device *dev, int from, u32 slots);
 
 int drbd_volume_assign_slot(struct drbd_device *dev, int node);
 int drbd_volume_forget_peer(struct drbd_device *dev, int node, u32 keep);

@@ -1060,12 +1060,10 @@ int drbd_got_peers_in_sync(struct drbd_connection *conn, int volume,
 	/* The sender has not seen this disk yet. */
 	if (drbd_req_disk(dev) == DRBD_D_ATTACHING)
 		return 0;
+	/* The packet is only a hint, and may have crossed a resize. */
 	if (!drbd_rs_range_valid(body->sector, body->size,
-				 get_capacity(dev->disk))) {
-		drbd_err(conn, "P_PEERS_IN_SYNC: sector %llu, %u bytes: outside of volume %d\n",
-			 body->sector, body->size, volume);
-		return -EPROTO;
-	}
+				 get_capacity(dev->disk)))
+		return 0;
 	for (node = 0; node < DRBD_NODES; node++) {
 		slot = &dev->uuids.slots[node];
 		pd = drbd_device_peer(dev, node);

@@ -406,9 +406,25 @@ bool drbd_resync_may_run(const struct drbd_order_device *devices, u32 nr,
 			return true;
 		if (resync_blocks_dependents(&devices[at]))
 			return false;
+		if (devices[at].unblocked)
+			return true;
 		after = devices[at].after;
 	}
 	return true;
+}
+
+/*
+ * The device at index @at may run, and so may its predecessors. Note that, or a
+ * long chain would be walked once for each of its members. It stays true while
+ * flags are cleared, or set only for devices that may not run.
+ */
+static void resync_note_unblocked(struct drbd_order_device *devices, u32 nr,
+				  u32 at)
+{
+	while (at < nr && !devices[at].unblocked) {
+		devices[at].unblocked = true;
+		at = resync_find_minor(devices, nr, devices[at].after);
+	}
 }
 
 /* Set or clear the pause @reason of @device; returns the flags changed. */
@@ -427,6 +443,7 @@ static u32 resync_set_pause(struct drbd_order_device *device, u8 reason,
 		if (!!(peer->pause & reason) == set || (set && !applies))
 			continue;
 		peer->pause ^= reason;
+		device->changed = true;
 		changed++;
 	}
 	return changed;
@@ -447,12 +464,18 @@ u32 drbd_resync_after_apply(struct drbd_order_device *devices, u32 nr,
 	do {
 		before = changed;
 		for (i = 0; i < nr; i++) {
-			if (drbd_resync_may_run(devices, nr, i) == set)
+			bool may_run = drbd_resync_may_run(devices, nr, i);
+
+			if (may_run)
+				resync_note_unblocked(devices, nr, i);
+			if (may_run == set)
 				continue;
 			changed += resync_set_pause(&devices[i],
 						    DRBD_PAUSE_DEPENDENCY, set);
 		}
 	} while (changed != before);
+	for (i = 0; i < nr; i++)
+		devices[i].unblocked = false;
 	return changed;
 }
 

@@ -110,6 +110,8 @@ struct drbd_order_device {
 	unsigned long resource; /* any number that identifies its resource */
 	struct drbd_order_peer *peers;	/* its peer devices */
 	u32 nr_peers;
+	bool changed;			/* output: a pause flag has changed */
+	bool unblocked;	/* internal to drbd_resync_after_apply(), else false */
 };
 
 int drbd_resync_after_check(const struct drbd_order_device *devices, u32 nr,

@@ -1030,17 +1030,18 @@ void drbd_resync_after_end(void)
 void drbd_resync_after_update(bool pause)
 {
 	struct drbd_order_table t;
-	u32 changed, i;
+	u32 i;
 
 	if (!READ_ONCE(resync_order_used))
 		return;
 	mutex_lock(&resync_order_mutex);
 	drbd_resync_order_snapshot(&t);
-	changed = drbd_resync_after_apply(t.devices, t.nr, pause);
-	changed += drbd_resync_parallel(t.devices, t.nr,
-					READ_ONCE(max_parallel_resyncs));
-	for (i = 0; changed && i < t.nr; i++)
-		drbd_resync_order_set_pause(&t, i);
+	drbd_resync_after_apply(t.devices, t.nr, pause);
+	drbd_resync_parallel(t.devices, t.nr, READ_ONCE(max_parallel_resyncs));
+	for (i = 0; i < t.nr; i++) {
+		if (t.devices[i].changed)
+			drbd_resync_order_set_pause(&t, i);
+	}
 	drbd_resync_order_free(&t);
 	mutex_unlock(&resync_order_mutex);
 }

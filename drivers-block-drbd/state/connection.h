@@ -124,6 +124,7 @@ struct drbd_incoming {
 	u32 writes;		/* their number */
 	u32 pages;		/* pages held by them */
 	u32 active;		/* those started and not yet acknowledged */
+	u32 cold;		/* those of @active with drbd_peer_req.cold */
 	struct list_head held;	/* writes that wait for an earlier epoch */
 	struct list_head ready;	/* writes to be submitted */
 	u32 discarding;		/* discards that have a work item */

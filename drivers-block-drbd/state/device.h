@@ -135,6 +135,7 @@ struct drbd_read_counters {
  * @al_writes: activity log transactions written [S]
  * @ready: writes that no longer wait for a conflicting request [S]
  * @deferred: lockless stack of bios that are left to @ready_work
+ * @gathering: batches for which unplugged writes still go to @deferred
  * @ready_work: starts the bios that drbd_submit_bio() could not
  * @unblock_work: starts the writes on @ready
  * @discards: requests whose submission sleeps, such as discards [S]
@@ -247,6 +248,7 @@ struct drbd_device {
 	u64 al_writes;
 	struct list_head ready;
 	struct bio *deferred;
+	unsigned int gathering;
 	struct work_struct ready_work;
 	struct work_struct unblock_work;
 	struct list_head discards;

@@ -123,6 +123,7 @@ struct drbd_debugfs {
  * @finished: bios to complete once the state lock is dropped
  * @bad_answers: mask of peers that sent an unexpected reply
  * @senders_due: mask of peers whose sender needs waking
+ * @data_peers: mask of peers that get the writes of at least one volume
  * @finish_work: completes @finished for code that cannot use drbd_req_unlock()
  * @epoch: current epoch of the transfer log
  * @dagtag: position in our own write stream
@@ -177,6 +178,7 @@ struct drbd_resource {
 	struct bio_list finished;
 	u64 bad_answers;
 	u64 senders_due;
+	u64 data_peers;
 	struct work_struct finish_work;
 	struct drbd_epoch epoch;
 	struct drbd_dagtag dagtag;

@@ -154,6 +154,7 @@ int try_to_wake_up(struct task_struct *task, unsigned int state, int flags);
 #define msleep_interruptible(ms) schedule_timeout_interruptible(ms)
 #define fsleep(us)		sim_sleep((u64)(us) * NSEC_PER_USEC)
 #define usleep_range(min, max)	fsleep(min)
+#define usleep_range_idle	usleep_range
 
 struct task_struct *__printf(3, 4)
 kthread_create(int (*fn)(void *arg), void *arg, const char *name, ...);
