@@ -70,7 +70,7 @@ def test_hot_writes_pass_cold_ones_on_the_peer(cluster):
     holder = node.spawn("exec sleep infinity 3>/dev/drbd0")
     peer.sh("dmsetup suspend --nolockfs meta")
     cold = node.spawn(f"dd if=/dev/urandom of=/dev/drbd0 bs=4k count=1 seek={10 * EXTENT} oflag=direct")
-    peer.wait_until("drbdsetup status --statistics r0 | grep -qw unacked:1")
+    peer.wait_until("drbdsetup status --verbose --statistics r0 | grep -qw unacked:1")
     node.sh(hot, timeout=120)
     assert cold.rc is None
     peer.sh("dmsetup resume meta")
