@@ -1050,8 +1050,8 @@ static void drbd_gather_writes(struct drbd_device *dev, u64 ns,
 		WRITE_ONCE(dev->gathering, GATHER_BATCHES);
 	else if (dev->gathering)
 		WRITE_ONCE(dev->gathering, dev->gathering - 1);
-	/* Wait for more writes to arrive on dev->deferred. */
 	if (dev->gathering && us)
+		/* Wait for more writes to arrive on dev->deferred. */
 		usleep_range_idle(us, us + us / 4);
 }
 
