@@ -100,8 +100,9 @@ DEFINE_SHOW_ATTRIBUTE(version);
  * The oldest in-flight requests and what they wait for
  *
  * There may be thousands of requests, so they are scanned in chunks to keep
- * state lock hold times short. Only requests that start or end during the scan
- * can be missed. Of a peer's writes, only the first MAX_SCANNED are looked at.
+ * state lock hold times short. Requests that start during the scan can be
+ * missed, and direct reads, which have no request, are not listed. Of a peer's
+ * writes, only the first MAX_SCANNED are looked at.
  */
 
 #define MAX_SHOWN		20

@@ -151,7 +151,7 @@ module_exit(drbd_exit);
 
 MODULE_DESCRIPTION("Distributed Replicated Block Device");
 MODULE_LICENSE("GPL");
-/* Without /proc/drbd the tools read this, so it matches the default API. */
+/* The tools go by this version while the module is not loaded. */
 MODULE_VERSION(DRBD_VERSION_84);
 MODULE_ALIAS_BLOCKDEV_MAJOR(DRBD_MAJOR);
 MODULE_IMPORT_NS("DRBD_TRANSPORT");

@@ -3,7 +3,7 @@
  * /proc/drbd
  *
  * The tools take this file as the sign that the module is loaded, and read its
- * version from it. Devices are listed only if their resource is in 8.4 mode.
+ * version from it.
  */
 
 #include <linux/math64.h>
@@ -202,6 +202,7 @@ static void drbd_proc_show_progress(struct seq_file *m,
 			    drbd_progress_speed(p, left, now, shift));
 	if (details) {
 		drbd_progress_report(p, left, now, shift, &report);
+		/* sectors and milliseconds to KiB/s */
 		drbd_proc_put_speed(m, " (",
 				    div64_s64(report.db1 * (MSEC_PER_SEC / 2),
 					      report.dt1 ?: 1));
@@ -240,6 +241,32 @@ static const char *drbd_proc_disk_name(enum drbd_disk disk)
 	return drbd_disk_name(disk == DRBD_D_DETACHING ? DRBD_D_FAILED : disk);
 }
 
+static void drbd_proc_put_disk_counters(struct seq_file *m,
+					struct drbd_device *dev)
+{
+	seq_printf(m, " dw:%llu dr:%llu al:%llu bm:%llu lo:%u",
+		   drbd_device_sectors(dev, WRITE) / 2,
+		   drbd_device_sectors(dev, READ) / 2, dev->al_writes,
+		   dev->backing ? dev->backing->bitmap_writes : 0,
+		   drbd_device_lower_pending(dev));
+}
+
+/* A device whose resource has no peer looks like a StandAlone one. */
+static void drbd_proc_show_alone(struct seq_file *m, struct drbd_device *dev,
+				 int d)
+{
+	const struct drbd_state_vector *s = &dev->res->st.s;
+
+	seq_printf(m, "%2u: cs:StandAlone ro:%s/Unknown ds:%s/DUnknown   %c-----\n",
+		   dev->minor, drbd_role_name(s->old.role),
+		   drbd_proc_disk_name(s->dev[d].old.disk),
+		   drbd_state_suspended(s, DRBD_OLD) ? 's' : 'r');
+	seq_puts(m, "    ns:0 nr:0");
+	drbd_proc_put_disk_counters(m, dev);
+	seq_printf(m, " pe:0 ua:0 ap:%u ep:1 wo:%c oos:0\n",
+		   drbd_device_in_flight(dev), "ndf"[dev->res->write_order]);
+}
+
 static void drbd_proc_show_states(struct seq_file *m,
 				  struct drbd_peer_device *pd, int d, int c)
 {
@@ -267,18 +294,15 @@ static void drbd_proc_show_states(struct seq_file *m,
 		   cstate == DRBD_C_STANDALONE ?
 		   ' ' : " ABC"[conn->conf.wire_protocol & 3],
 		   drbd_state_suspended(s, DRBD_OLD) ? 's' : 'r',
-		   v->resync_susp_dependency ? 'a' : '-',
+		   v->resync_susp_dependency || v->resync_susp_max_parallel ?
+		   'a' : '-',
 		   v->resync_susp_peer ? 'p' : '-',
 		   v->resync_susp_user ? 'u' : '-',
 		   dev->actlog.memory && !dev->disk_conf.bitmap ? 's' : '-');
-	seq_printf(m, "    ns:%llu nr:%llu dw:%llu dr:%llu al:%llu bm:%llu",
-		   pd->sent / 2, pd->received / 2,
-		   drbd_device_sectors(dev, WRITE) / 2,
-		   drbd_device_sectors(dev, READ) / 2, dev->al_writes,
-		   dev->backing ? dev->backing->bitmap_writes : 0);
-	seq_printf(m, " lo:%u pe:%u ua:%u ap:%u ep:%u wo:%c oos:%llu\n",
-		   drbd_device_lower_pending(dev), drbd_peer_device_pending(pd),
-		   drbd_peer_device_unacked(pd),
+	seq_printf(m, "    ns:%llu nr:%llu", pd->sent / 2, pd->received / 2);
+	drbd_proc_put_disk_counters(m, dev);
+	seq_printf(m, " pe:%u ua:%u ap:%u ep:%u wo:%c oos:%llu\n",
+		   drbd_peer_device_pending(pd), drbd_peer_device_unacked(pd),
 		   drbd_device_in_flight(dev),
 		   conn->in.last - conn->in.first + 1,
 		   "ndf"[dev->res->write_order], bits << (shift - 10));
@@ -304,11 +328,13 @@ void drbd_proc_show_device(struct seq_file *m, struct drbd_device *dev,
 	if (conn && c >= 0 && d >= 0)
 		pd = xa_load(&conn->peer_devices, dev->volume);
 
-	if (!pd || (st->s.conn[c].old.cstate == DRBD_C_STANDALONE &&
-		    st->s.dev[d].old.disk == DRBD_D_DISKLESS &&
-		    st->s.old.role == DRBD_ROLE_SECONDARY))
+	if (d < 0 || ((!pd || st->s.conn[c].old.cstate == DRBD_C_STANDALONE) &&
+		      st->s.dev[d].old.disk == DRBD_D_DISKLESS &&
+		      st->s.old.role == DRBD_ROLE_SECONDARY))
 		seq_printf(m, "%2u: cs:Unconfigured\n", dev->minor);
-	else
+	else if (pd)
 		drbd_proc_show_states(m, pd, d, c);
+	else
+		drbd_proc_show_alone(m, dev, d);
 	drbd_proc_show_actlog(m, dev);
 }

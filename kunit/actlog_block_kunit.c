@@ -25,15 +25,15 @@ struct block_row {
 };
 
 static const struct block_row blocks[] = {
-	{ "AL-1", 0x7396232e, { 0, 0, 1237, 0 } },
-	{ "AL-2", 0xa619fd4b, { 1, 0, 1237, 919 } },
-	{ "AL-3", 0x6532f1a3, { 2, 3, 1237, 0 },
+	{ "empty", 0x7396232e, { 0, 0, 1237, 0 } },
+	{ "empty, second window", 0xa619fd4b, { 1, 0, 1237, 919 } },
+	{ "three updates", 0x6532f1a3, { 2, 3, 1237, 0 },
 	  { { 0, DRBD_AL_FREE, 1236 }, { 7, DRBD_AL_FREE, 1235 },
 	    { 1000, DRBD_AL_FREE, 1234 } } },
-	{ "AL-4", 0x7f1771f2, { 3, 1, 1237, 919 }, { { 42, 7, 1235 } },
+	{ "eviction", 0x7f1771f2, { 3, 1, 1237, 919 }, { { 42, 7, 1235 } },
 	  { { 1234, 1000 }, { 1235, 7 }, { 1236, 0 } } },
-	{ "AL-5", 0x96f87678, { 0, 1, 67, 0 }, { { 5, DRBD_AL_FREE, 0 } } },
-	{ "AL-6", 0x6635f01a, { 0xffffffff, 0, 67, 0 } },
+	{ "smallest", 0x96f87678, { 0, 1, 67, 0 }, { { 5, DRBD_AL_FREE, 0 } } },
+	{ "last number", 0x6635f01a, { 0xffffffff, 0, 67, 0 } },
 	{ "replay 2", 0x3ddbc52b, { 2, 0, 1237, 0 } },
 	{ "replay 3", 0xe8541b4e, { 3, 0, 1237, 919 } },
 	{ "replay 4", 0xef0def24, { 4, 0, 1237, 0 } },

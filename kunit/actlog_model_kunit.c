@@ -4,8 +4,8 @@
  *
  * Random requests get and put extents, a submitter commits, writes fail, and
  * logging is disabled and enabled. Only idle extents may be evicted. After
- * each complete or torn write, the ring is replayed as after a crash and must
- * list:
+ * each complete or torn write, the ring is replayed as after a crash. Unless it
+ * is incomplete because logging was disabled, it must list:
  * - each extent that a request was allowed to write to,
  * - each extent whose bitmap changes are not on disk yet.
  */
@@ -312,7 +312,7 @@ static void step_get(struct model *m)
 		advance(m, r);
 		return;
 	}
-	/* as in the driver, at most two requests wait for more slots */
+	/* Requests that wait for more slots must not hold all of them. */
 	if (r->phase != IDLE || waiting == 2)
 		return;
 	n = roll(m, 2) ? 1 : 1 + roll(m, m->row->longest);

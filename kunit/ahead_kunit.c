@@ -8,8 +8,6 @@
 
 #include "../io/route_rules.h"
 
-#define R(x) DRBD_R_##x
-
 /* d data, o out-of-sync, r read; capitals: P_STATE goes first */
 static void ahead_order_test(struct kunit *test)
 {
@@ -35,33 +33,8 @@ static void ahead_order_test(struct kunit *test)
 	}
 }
 
-static void ahead_behind_test(struct kunit *test)
-{
-	static const struct {
-		enum drbd_repl repl, peer;
-		enum drbd_behind_action behind;
-	} rows[] = {
-		{ R(ESTABLISHED), R(AHEAD), DRBD_BEHIND_ENTER },
-		{ R(BEHIND), R(AHEAD), DRBD_BEHIND_NOTHING },
-		/* the source pulls ahead again during the resync */
-		{ R(SYNC_TARGET), R(AHEAD), DRBD_BEHIND_ENTER },
-		{ R(PAUSED_SYNC_T), R(AHEAD), DRBD_BEHIND_ENTER },
-		{ R(BEHIND), R(SYNC_SOURCE), DRBD_BEHIND_LEAVE },
-		{ R(BEHIND), R(PAUSED_SYNC_S), DRBD_BEHIND_LEAVE },
-		{ R(BEHIND), R(ESTABLISHED), DRBD_BEHIND_NOTHING },
-		{ R(SYNC_TARGET), R(SYNC_SOURCE), DRBD_BEHIND_NOTHING },
-		{ R(ESTABLISHED), R(SYNC_SOURCE), DRBD_BEHIND_NOTHING },
-	};
-	int i;
-
-	for (i = 0; i < ARRAY_SIZE(rows); i++)
-		KUNIT_EXPECT_EQ_MSG(test, drbd_behind_transition(rows[i].repl, rows[i].peer),
-				    rows[i].behind, "row %d", i);
-}
-
 static struct kunit_case ahead_cases[] = {
 	KUNIT_CASE(ahead_order_test),
-	KUNIT_CASE(ahead_behind_test),
 	{}
 };
 

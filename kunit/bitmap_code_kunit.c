@@ -196,7 +196,7 @@ static void rle_broken_test(struct kunit *test)
 /* Padding bits should be 0, but are not checked. */
 static void rle_pad_test(struct kunit *test)
 {
-	static const u8 body[] = { 0x52, 0xf8 };
+	static const u8 body[] = { 0x62, 0xfc };
 	struct drbd_rle_reader reader;
 	bool set;
 	u64 run;
@@ -205,7 +205,7 @@ static void rle_pad_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_rle_next(&reader, &set, &run), 1);
 	KUNIT_EXPECT_EQ(test, run, 1);
 	KUNIT_EXPECT_FALSE(test, set);
-	KUNIT_EXPECT_EQ(test, drbd_rle_next(&reader, &set, &run), -EPROTO);
+	KUNIT_EXPECT_EQ(test, drbd_rle_next(&reader, &set, &run), 0);
 }
 
 static void rle_room_test(struct kunit *test)

@@ -505,7 +505,7 @@ static void model_words(struct kunit *test, struct box *box, unsigned int slot,
 		if (bit)
 			changed += model_put(box, other, range_of(number, number + 1), true);
 	}
-	/* The rest of the buffer and bits beyond the end must be ignored. */
+	/* The rest of the buffer must be ignored. */
 	memset(buf + 1 + 4 * n, 0xff, 4 * (64 - n));
 	KUNIT_ASSERT_EQ(test, drbd_bm_merge(&box->bm, other, word, buf + 1, n), changed);
 }

@@ -11,8 +11,9 @@
  * @name encodes "new;old:flags". Intervals are LW (local write), PW (peer
  * write), RW (resync write), RR (resync read), OV (online verify) or PI (peers
  * in sync), followed by x or z for the peer, or - for none. Flags: s submitted,
- * b backing-completed, c completed, y ready-to-send, v received, r reserved; a
- * trailing "!" asks with send_only.
+ * b backing-completed, c completed, y ready-to-send, v received; a trailing "!"
+ * asks with send_only.
+ * The flag r stands for reserved.
  */
 struct conflict_row {
 	const char *name;
@@ -39,29 +40,15 @@ static const struct conflict_row conflicts[] = {
 	{ "PWx;OVx:", MARK }, { "RWx;OVx:s", MARK }, { "PWx;PWx:s", WAITS },
 	{ "OVx;OVx:s", NO }, { "PI-;RRx:s", NO }, { "PI-;PI-:s", NO },
 	{ "PI-;PWx:s", WAITS }, { "OVx;RWx:s", WAITS }, { "OVx;RWx:y", NO },
-	{ "LW-;PWx:r", WAITS }, { "PWx;PWx:r", NO }, { "RWx;PWx:r", NO },
+	{ "PWz;RWx:y", WAITS }, { "RRx;RRz:s", NO },
+	{ "RRx;PWx:s", WAITS }, { "RRx;PWz:s", WAITS }, { "RRx;PWx:", NO }, { "RRx;PWz:", NO },
+	{ "PWx;OVx:s", MARK }, { "PWx;OVz:s", MARK }, { "RWx;OVz:s", MARK },
+	{ "OVx;PWx:s", WAITS }, { "OVx;PWz:s", WAITS },
 	{ "LW-;OVx:r", WAITS }, { "PWx;OVx:r", MARK },
+	{ "LW-;PWx:r", WAITS }, { "PWx;PWx:r", NO }, { "RWx;PWx:r", NO },
 };
 
 KUNIT_ARRAY_PARAM_DESC(conflict, conflicts, name);
-
-/* Peer x is node 1, z is node 2. For a verify, WAITS means it is marked. */
-static const struct conflict_row exclusions[] = {
-	{ "LW-;LW-:sb", WAITS }, { "PWx;LW-:sb", NO },
-	{ "LW-;RWx:y", WAITS }, { "PWx;RWx:y", NO }, { "PWz;RWx:y", WAITS },
-	{ "PWx;RWx:yv", WAITS },
-	{ "RWx;PWx:s!", NO }, { "RWx;PWz:s!", WAITS }, { "RWx;PWx:s", WAITS },
-	{ "RWx;RWz:y", WAITS },
-	{ "RRx;RRx:s", NO }, { "RRx;RRz:s", NO },
-	{ "RRx;PWx:s", WAITS }, { "RRx;PWz:s", WAITS }, { "RRx;PWx:", NO }, { "RRx;PWz:", NO },
-	{ "PWx;RRz:", WAITS },
-	{ "LW-;OVx:s", MARK }, { "PWx;OVx:s", MARK }, { "PWx;OVz:s", MARK },
-	{ "RWx;OVz:s", MARK },
-	{ "OVx;PWx:s", WAITS }, { "OVx;PWz:s", WAITS },
-	{ "LW-;PI-:s", WAITS },
-};
-
-KUNIT_ARRAY_PARAM_DESC(exclusion, exclusions, name);
 
 static struct drbd_interval_state parse_interval(const char *s)
 {
@@ -118,7 +105,7 @@ static void conflict_row_test(struct kunit *test)
 			row->result);
 }
 
-/* Two writes of one peer wait for a third request. */
+/* Waiting writes keep their order if they are from the same peer. */
 static void conflict_peer_writes_test(struct kunit *test)
 {
 	struct drbd_interval_state first = { .kind = DRBD_INTERVAL_PEER_WRITE, .node = 1 };
@@ -132,7 +119,7 @@ static void conflict_peer_writes_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_interval_conflict(&second, &first, false), DRBD_CONFLICT_NONE);
 }
 
-/* A peer write waits while a target that already has it requests a read. */
+/* Of a waiting peer write and a resync read, the older one goes first. */
 static void conflict_order_test(struct kunit *test)
 {
 	struct drbd_interval_state write = { .kind = DRBD_INTERVAL_PEER_WRITE, .node = 1 };
@@ -143,7 +130,7 @@ static void conflict_order_test(struct kunit *test)
 	read.serial = 6;
 	KUNIT_EXPECT_EQ(test, drbd_interval_conflict(&read, &write, false), DRBD_CONFLICT_WAIT);
 	KUNIT_EXPECT_EQ(test, drbd_interval_conflict(&write, &read, false), DRBD_CONFLICT_NONE);
-	/* And vice versa, or writes could starve the read. */
+	/* An older read goes first, or writes could starve it. */
 	read.serial = 4;
 	KUNIT_EXPECT_EQ(test, drbd_interval_conflict(&read, &write, false), DRBD_CONFLICT_NONE);
 	KUNIT_EXPECT_EQ(test, drbd_interval_conflict(&write, &read, false), DRBD_CONFLICT_WAIT);
@@ -226,7 +213,6 @@ static void conflict_reserved_verify_test(struct kunit *test)
 
 static struct kunit_case conflict_cases[] = {
 	KUNIT_CASE_PARAM(conflict_row_test, conflict_gen_params),
-	KUNIT_CASE_PARAM(conflict_row_test, exclusion_gen_params),
 	KUNIT_CASE(conflict_peer_writes_test),
 	KUNIT_CASE(conflict_order_test),
 	KUNIT_CASE(conflict_unblock_test),

@@ -243,25 +243,25 @@ struct plan_row {
 	u64 nodes;
 	bool disk;
 	bool failed;
-	bool replaced;
 	u64 targets;
 	u64 clear;
 	u64 set;
 	u64 tell;
+	bool replaced;
 };
 
 static const struct plan_row plans[] = {
-	{ "all have it", 0xf, 1, 0, 0, 0, 0x6, 0x8, 0 },
-	{ "3 does not", 0x7, 1, 0, 0, 0, 0x2, 0xc, 0 },
-	{ "3 does not, and is a target", 0x7, 1, 0, 0, 0x8, 0x2, 0xc, 0x8 },
-	{ "target has it", 0xf, 1, 0, 0, 0x8, 0x6, 0x8, 0 },
-	{ "the Primary lacks it", 0xe, 1, 0, 0, 0, 0x6, 0x9, 0 },
-	{ "no P_OUT_OF_SYNC to the Primary", 0xe, 1, 0, 0, 0x1, 0x6, 0x9, 0 },
-	{ "own bit only", 0x2, 1, 0, 0, 0, 0, 0xf, 0 },
-	{ "failed here", 0xd, 1, 1, 0, 0, 0, 0xe, 0 },
-	{ "replaced", 0xf, 1, 0, 1, 0, 0, 0x8, 0 },
-	{ "replaced, 3 never had it", 0x7, 1, 0, 1, 0, 0, 0xc, 0 },
-	{ "no disk", 0x7, 0, 0, 0, 0x8, 0, 0, 0x8 },
+	{ "all have it", 0xf, 1, 0, 0, 0x6, 0x8, 0 },
+	{ "3 does not", 0x7, 1, 0, 0, 0x2, 0xc, 0 },
+	{ "3 does not, and is a target", 0x7, 1, 0, 0x8, 0x2, 0xc, 0x8 },
+	{ "target has it", 0xf, 1, 0, 0x8, 0x6, 0x8, 0 },
+	{ "the Primary lacks it", 0xe, 1, 0, 0, 0x6, 0x9, 0 },
+	{ "no P_OUT_OF_SYNC to the Primary", 0xe, 1, 0, 0x1, 0x6, 0x9, 0 },
+	{ "own bit only", 0x2, 1, 0, 0, 0, 0xf, 0 },
+	{ "failed here", 0xd, 1, 1, 0, 0, 0xe, 0 },
+	{ "replaced", 0xf, 1, 0, 0, 0, 0x8, 0, true },
+	{ "replaced, 3 never had it", 0x7, 1, 0, 0, 0, 0xc, 0, true },
+	{ "no disk", 0x7, 0, 0, 0x8, 0, 0, 0x8 },
 };
 
 KUNIT_ARRAY_PARAM_DESC(plan, plans, name);

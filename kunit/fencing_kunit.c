@@ -43,7 +43,7 @@ static const struct plan_row plan_rows[] = {
 	  DRBD_FENCE_RUN },
 	{ "helper disabled", { STONITH, LOST, 1, UTD, DRBD_D_UNKNOWN, 0, 1 }, 1,
 	  DRBD_FENCE_NOT_NEEDED },
-	/* A disabled helper must not keep I/O suspended. */
+	/* NO_DATA takes precedence, as it resumes I/O. */
 	{ "helper disabled, disk lost", { STONITH, LOST, 1, DRBD_D_FAILED, DRBD_D_UNKNOWN, 0, 1 },
 	  1, DRBD_FENCE_NO_DATA },
 };
@@ -131,8 +131,9 @@ static const struct nodes_row nodes_rows[] = {
 	{ "peers", { { UTD, 0x3, 0 }, { UTD, 0x3, 0 } }, 0xb, 0xb },
 	{ "one is behind", { { UTD, 0x3, 0 }, { UTD, 0x1, 0 } }, 0x9, 0x9 },
 	{ "missed nothing", { { UTD, 0x1, 0x4 }, { UTD, 0x1, 0x6 } }, 0xd, 0x9 },
-	{ "no disk", { { DRBD_D_DISKLESS, 0x1, 0 }, { UTD, 0x3, 0 } }, 0xb, 0xb },
-	{ "no disks", { { DRBD_D_DISKLESS, 0x1, 0 }, { DRBD_D_DISKLESS, 0x3, 0 } }, ~0ULL, ~0ULL },
+	{ "no disk", { { DRBD_D_DISKLESS, 0x1, 0 }, { UTD, 0x3, 0 } }, 0xb, 0x9 },
+	{ "no disks", { { DRBD_D_DISKLESS, 0x1, 0 }, { DRBD_D_DISKLESS, 0x3, 0 } }, ~0ULL, 0x9 },
+	{ "no data", { { DRBD_D_DISKLESS, 0, 0 }, { UTD, 0x3, 0 } }, 0xb, 0xb },
 	{ "Outdated", { { DRBD_D_OUTDATED, 0x1, 0 }, { UTD, 0x3, 0 } }, 0xb, 0x9 },
 	{ "Consistent", { { DRBD_D_CONSISTENT, 0, 0x2 }, { DRBD_D_CONSISTENT, 0, 0 } },
 	  ~0ULL, 0x8 },

@@ -216,7 +216,7 @@ static struct drbd_limits_peer random_peer(struct rnd_state *rnd)
 	};
 }
 
-/* No disk or peer limit is exceeded, and adding a peer never widens one. */
+/* Bios fit the disk and the peers, and adding a peer never widens a limit. */
 static void limits_property_test(struct kunit *test)
 {
 	static const struct drbd_limits *const disks[] = {

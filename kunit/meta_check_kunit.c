@@ -23,7 +23,6 @@
 #define MAGIC_07	0x8374026a
 #define MAGIC_08	0x8374026b
 #define MAGIC_UNCLEAN	0x8374026c
-#define MAGIC_09	0x8374026d
 
 static struct drbd_md_error_info *new_refusal(struct kunit *test)
 {
@@ -517,8 +516,8 @@ static void check_shrink_test(struct kunit *test)
 }
 
 /*
- * Random fields: an accepted layout lies on the device, is contiguous and has a
- * large enough bitmap.
+ * With random fields, an accepted layout lies on the device and has a large
+ * enough bitmap.
  */
 static void check_noise_test(struct kunit *test)
 {

@@ -228,7 +228,7 @@ static void flags_data_test(struct kunit *test)
 	expect_flag(test, &row->state, DRBD_MDF_WAS_UP_TO_DATE, row->up_to_date);
 }
 
-/* The disk state survives a detach, unless a peer may have newer data. */
+/* The disk state survives a detach; Consistent is stored like UpToDate. */
 static void flags_disk_round_trip_test(struct kunit *test)
 {
 	static const enum drbd_disk disks[] = {
@@ -315,7 +315,7 @@ static void flags_to_store_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_md_flags_to_store(0x411, 0x401, false), 0x401);
 }
 
-/* Bits are only lost by a crash with the activity log disabled. */
+/* Whole slots are lost by a crash with the activity log disabled. */
 static void flags_bits_lost_test(struct kunit *test)
 {
 	struct drbd_sb *sb = kunit_kzalloc(test, sizeof(*sb), GFP_KERNEL);
@@ -333,7 +333,7 @@ static void flags_bits_lost_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_md_lost_slots(sb), 0);
 	sb->flags = 0x042;
 	KUNIT_EXPECT_EQ(test, drbd_md_lost_slots(sb), 0);
-	/* A Secondary keeps the slot of a node of its own generation. */
+	/* A Secondary spares the slot of a node without a bitmap UUID. */
 	sb->flags = 0x102;
 	KUNIT_EXPECT_EQ(test, drbd_md_lost_slots(sb), U32_MAX - 1);
 }

@@ -204,6 +204,8 @@ static void sb_live_v09_test(struct kunit *test)
 	drbd_sb_decode_v09(block, sb);
 	KUNIT_EXPECT_EQ(test, sb->peers[0].flags, 0x00000001);
 	KUNIT_EXPECT_EQ(test, sb->complete, BIT(0));
+	/* the flag in memory must not make a slot complete */
+	sb->peers[1].flags |= DRBD_MDF_HAVE_BITMAP;
 	drbd_sb_encode_v09(sb, true, out);
 	KUNIT_EXPECT_MEMEQ(test, out, block, 4096);
 }

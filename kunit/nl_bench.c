@@ -52,7 +52,7 @@ static const struct drbd_commands *fake_commands(void)
 }
 
 /* Listeners would get made-up events, and the tests real ones. */
-void drbd_test_skip_if_in_use(struct kunit *test)
+static void drbd_test_skip_if_in_use(struct kunit *test)
 {
 	struct drbd_resource *res = drbd_resource_next("");
 

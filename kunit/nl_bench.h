@@ -51,7 +51,6 @@ struct nl_bench {
 	int left;
 };
 
-void drbd_test_skip_if_in_use(struct kunit *test);
 int drbd_test_nl_init(struct kunit *test, const char *family);
 void drbd_test_nl_exit(struct kunit *test);
 void *drbd_test_begin(struct nl_bench *b, u8 cmd, u16 flags);

@@ -170,7 +170,7 @@ static void drbd2_command_test(struct kunit *test)
 	}
 }
 
-/* Nothing unknown is accepted anywhere. */
+/* Unknown attributes are refused: in parameters, at top level, in a context. */
 static void drbd2_unknown_test(struct kunit *test)
 {
 	const struct command_row *row = test->param_value;
@@ -253,6 +253,7 @@ static const struct resolve_row resolve_rows[] = {
 	{ "minor", 16, NULL, -1, 10, -1, 29 },
 	{ "no such minor", 16, NULL, -1, 11, -1, -ENOENT, "minor 11: unknown minor" },
 	{ "no such resource", 2, "x", -1, -1, -1, -ENOENT, "x: unknown resource" },
+	{ "minor, unknown name", 16, "x", -1, 10, -1, -ENOENT, "x minor 10: unknown resource" },
 	{ "no name", 2, NULL, -1, -1, -1, -EINVAL, "unknown resource" },
 	{ "own node id", 2, "r", -1, -1, 0, -EINVAL,
 	  "r peer 0: peer node id cannot be my own node id" },
@@ -634,6 +635,9 @@ static void drbd2_parms_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_fake.change.defaults);
 	drbd_test_begin(b, 1, 0);
 	drbd2_test_context(b, "r", -1, -1, -1);
+	nest = drbd_test_nest(b, 7);
+	required(b, 1);
+	nla_nest_end(b->skb, nest);
 	nla_put_flag(b->skb, 2);
 	KUNIT_EXPECT_EQ(test, result(b), -EINVAL);
 }

@@ -40,7 +40,10 @@ s64 drbd_test_other_value(const struct drbd_option *option)
 	return option->def == option->min ? option->max : option->min;
 }
 
-/* Expect all options except @without, with their defaults, and nothing else. */
+/*
+ * Expect all options except @without, and nothing else but padding. Those that
+ * are neither strings nor required must have their defaults.
+ */
 void drbd_test_expect_defaults(struct nl_bench *b, const struct nl_options *all, u8 nest,
 			       const struct nlattr *attrs, const char *without)
 {

@@ -2,7 +2,8 @@
 /*
  * KUnit tests of family drbd version 2, the dialect of drbd-utils 9
  *
- * Numbers are spelled out, so that a change of the ABI fails a test.
+ * Numbers are spelled out, so that a change of the ABI fails a test. Their
+ * names are in netlink/drbd_v2.h; the result 101 is DRBD_NO_ERROR.
  */
 
 #include <kunit/test-bug.h>
@@ -25,11 +26,13 @@ KUNIT_DEFINE_ACTION_WRAPPER(unregister_dialect, drbd_nl_unregister,
 /* Version 2 takes the place of version 1 until the end of the test. */
 int drbd_test_v2_init(struct kunit *test)
 {
-	int err;
+	/* This aborts the test if drbd_init() has failed and left no family. */
+	int err = drbd_test_nl_init(test, "drbd");
 
-	drbd_test_skip_if_in_use(test);
-	if (drbd_api_version == 2)
-		return drbd_test_nl_init(test, "drbd");
+	if (err || drbd_api_version == 2)
+		return err;
+	drbd_test_nl_exit(test);
+	test->priv = NULL;
 	drbd_nl_unregister(&drbd_nl_drbd_v1);
 	err = kunit_add_action_or_reset(test, register_dialect, &drbd_nl_drbd_v1);
 	return err ?: drbd_nl_register(&drbd_nl_drbd_v2) ?:
@@ -59,7 +62,7 @@ void drbd_test_v2_context(struct nl_bench *b, const char *name, s64 volume, s64 
 	nla_nest_end(b->skb, nest);
 }
 
-/* Send the request, and expect exactly one answer. */
+/* Send the request, and return the reply or the NLMSG_ERROR. */
 struct nlmsghdr *drbd_test_v2_reply(struct nl_bench *b)
 {
 	struct nlmsghdr *msg;
@@ -247,7 +250,7 @@ static void v2_required(struct nl_bench *b, u8 cmd)
 }
 
 static void v2_command_with(struct nl_bench *b, const struct command_row *row,
-			    void (*more)(struct nl_bench *b, u8 cmd))
+			    void (*more)(struct nl_bench *b))
 {
 	struct nlattr *nest;
 
@@ -257,7 +260,7 @@ static void v2_command_with(struct nl_bench *b, const struct command_row *row,
 		nest = drbd_test_nest(b, row->nest);
 		v2_required(b, row->cmd);
 		if (more)
-			more(b, row->cmd);
+			more(b);
 		nla_nest_end(b->skb, nest);
 	}
 }
@@ -288,7 +291,7 @@ static void v2_command_test(struct kunit *test)
 }
 
 /* A nest may have padding and unknown attributes, even with 8.4's mandatory bit. */
-static void add_unknown(struct nl_bench *b, u8 cmd)
+static void add_unknown(struct nl_bench *b)
 {
 	nla_put_u32(b->skb, 99, 1);
 	nla_put_u32(b->skb, 200 | 0x4000, 1);
@@ -304,7 +307,7 @@ static void v2_unknown_test(struct kunit *test)
 	v2_command_with(b, row, add_unknown);
 	KUNIT_EXPECT_EQ(test, drbd_test_v2_result(b), 101);
 
-	/* an unknown nest is refused */
+	/* unknown nests are refused: one past the last, and the unused 8 */
 	v2_command_with(b, row, NULL);
 	nla_nest_end(b->skb, drbd_test_nest(b, 35));
 	msg = drbd_test_v2_reply(b);
@@ -425,6 +428,7 @@ static void put_option(struct nl_bench *b, const struct drbd_option *option, u8 
 	}
 }
 
+/* @option has the value that the test sent, and other numbers their default. */
 static void check_option(struct kunit *test, const struct drbd_option_set *set,
 			 const struct drbd_option *option)
 {
@@ -552,7 +556,8 @@ static void v2_large_context_test(struct kunit *test)
 }
 
 /* Add random attributes, nested up to @depth levels. */
-static void v2_soup(struct nl_bench *b, struct rnd_state *rnd, unsigned int depth)
+static void v2_put_random(struct nl_bench *b, struct rnd_state *rnd,
+			  unsigned int depth)
 {
 	unsigned int i, count = prandom_u32_state(rnd) % 8;
 	u8 bytes[300];
@@ -565,7 +570,7 @@ static void v2_soup(struct nl_bench *b, struct rnd_state *rnd, unsigned int dept
 			type |= 0x4000;
 		if (depth && prandom_u32_state(rnd) % 2) {
 			nest = nla_nest_start(b->skb, type);
-			v2_soup(b, rnd, depth - 1);
+			v2_put_random(b, rnd, depth - 1);
 			nla_nest_end(b->skb, nest);
 			continue;
 		}
@@ -600,12 +605,13 @@ static void v2_random_test(struct kunit *test)
 		for (i = 0; i < nests; i++) {
 			struct nlattr *nest = drbd_test_nest(b, prandom_u32_state(&rnd) % 36);
 
-			v2_soup(b, &rnd, 2);
+			v2_put_random(b, &rnd, 2);
 			nla_nest_end(b->skb, nest);
 		}
 		KUNIT_ASSERT_EQ(test, drbd_test_send(b), 0);
 		msg = drbd_test_receive(b);
 		KUNIT_ASSERT_NOT_NULL_MSG(test, msg, "round %u", round);
+		/* Only dumps go on; 34 or 41 starts the initial state. */
 		if (!(msg->nlmsg_flags & NLM_F_MULTI) && drbd_test_cmd(msg) != 34 &&
 		    drbd_test_cmd(msg) != 41)
 			KUNIT_ASSERT_NULL_MSG(test, drbd_test_receive(b), "round %u", round);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of family drbd version 2: dumps and events
+ * KUnit tests of family drbd version 2: reporting of state
  *
  * Numbers are spelled out, so that a change of the ABI fails a test.
  */
@@ -80,6 +80,7 @@ static void v2_dump_resources_test(struct kunit *test)
 	for (n = 0; n < 60; n++) {
 		char name[8];
 
+		/* the fake reports this one as deleted */
 		if (n == 5)
 			continue;
 		msg = drbd_test_receive(b);
@@ -297,7 +298,7 @@ static void v2_dump_paths_test(struct kunit *test)
 	}
 	KUNIT_EXPECT_EQ(test, n, 12);
 
-	/* Deleting paths between two parts does not move the cursor. */
+	/* Paths deleted in mid-dump: a connection has all or none listed. */
 	drbd_fake.resources = 20;
 	drbd_fake.paths = DRBD_MAX_PATHS;
 	v2_dump(b, 50, NULL);
@@ -376,7 +377,7 @@ static void v2_initial_state_test(struct kunit *test)
 	KUNIT_EXPECT_NULL(test, drbd_test_receive(b));
 }
 
-/* An empty resource is one message without the flag that more follow. */
+/* The initial state of one empty resource, and without any resource */
 static void v2_initial_small_test(struct kunit *test)
 {
 	struct nl_bench *b = test->priv;
@@ -396,7 +397,7 @@ static void v2_initial_small_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_test_receive(b)->nlmsg_type, NLMSG_DONE);
 }
 
-/* Close the socket during a dump; kmemleak would report what is left. */
+/* The suite's exit closes the socket in mid-dump; for KASAN and kmemleak. */
 static void v2_dump_abandoned_test(struct kunit *test)
 {
 	struct nl_bench *b = test->priv;
@@ -407,9 +408,7 @@ static void v2_dump_abandoned_test(struct kunit *test)
 	v2_dump(b, 38, NULL);
 }
 
-/*
- * A dump ends without an error if the resources are deleted while it is read.
- */
+/* A dump ends without an error if the resources are deleted meanwhile. */
 static void v2_dump_gone_test(struct kunit *test)
 {
 	struct nl_bench *b = test->priv;
@@ -549,19 +548,19 @@ static void v2_event_test(struct kunit *test)
 
 struct change_row {
 	const char *desc;
-	u8 changed;	/* bits: Resource, Connections 1-2, Device 0, Peer devices */
+	u8 changed;	/* a bit for each object; see v2_change_test() */
 	u8 count;
 	u8 cmds[6];
 };
 
 static const struct change_row change_rows[] = {
 	{ "none", 0, 0 },
-	{ "R", 0x01, 1, { 34 } },
-	{ "C1", 0x02, 1, { 36 } },
-	{ "R, C1", 0x03, 2, { 34, 36 } },
-	{ "R, D0, P02", 0x29, 3, { 34, 35, 37 } },
-	{ "C1, C2, P01, P02", 0x36, 4, { 36, 36, 37, 37 } },
-	{ "D0", 0x08, 1, { 35 } },
+	{ "resource", 0x01, 1, { 34 } },
+	{ "connection", 0x02, 1, { 36 } },
+	{ "resource, connection", 0x03, 2, { 34, 36 } },
+	{ "resource, device, peer device", 0x29, 3, { 34, 35, 37 } },
+	{ "connections, peer devices", 0x36, 4, { 36, 36, 37, 37 } },
+	{ "device", 0x08, 1, { 35 } },
 	{ "all", 0x3f, 6, { 34, 36, 36, 35, 37, 37 } },
 };
 
@@ -596,7 +595,7 @@ static void v2_change_test(struct kunit *test)
 		new->peer_devices[0].repl = 9;
 	if (row->changed & 0x20)
 		new->peer_devices[1].resync_susp_max_parallel = false;
-	/* statistics do not count */
+	/* a change of statistics causes no event */
 	new->devices[0].read++;
 	new->peer_devices[0].out_of_sync++;
 	drbd_test_listen(b);

@@ -63,7 +63,7 @@ struct missing_row {
 	const char *desc;
 	u8 cmd;
 	u8 nest;
-	u8 empty;	/* 0: no nest; else it has the attributes below this number */
+	u8 missing;	/* first attribute left out; 0 leaves out the nest */
 	int code;
 	const char *text;
 };
@@ -108,9 +108,9 @@ static void v2_missing_test(struct kunit *test)
 
 	drbd_test_v2_begin(b, row->cmd, NL_MINOR_R);
 	drbd_test_v2_context(b, "r", 0, 1);
-	if (row->empty) {
+	if (row->missing) {
 		nest = drbd_test_nest(b, row->nest);
-		for (i = 1; i < row->empty; i++) {
+		for (i = 1; i < row->missing; i++) {
 			if (row->nest == 28)
 				nla_put(b->skb, i, 16, &drbd_test_v2_ipv4);
 			else
@@ -219,7 +219,7 @@ static void v2_overlay_test(struct kunit *test)
 	struct nlattr *nest;
 
 	header = drbd_test_v2_begin(b, 9, NO_MINOR);
-	header->code = 1;
+	header->code = 1;	/* DRBD_GENL_F_SET_DEFAULTS */
 	drbd_test_v2_context(b, "r", -1, -1);
 	nest = drbd_test_nest(b, 4);
 	nla_put_u32(b->skb, 8, 7);
@@ -233,7 +233,7 @@ static void v2_overlay_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_fake.conf.res_opts.auto_promote);
 
 	header = drbd_test_v2_begin(b, 9, NO_MINOR);
-	header->code = 1;
+	header->code = 1;	/* DRBD_GENL_F_SET_DEFAULTS */
 	drbd_test_v2_context(b, "r", -1, -1);
 	KUNIT_EXPECT_EQ(test, drbd_test_v2_result(b), 101);
 	KUNIT_EXPECT_TRUE(test, drbd_fake.change.defaults);
@@ -265,7 +265,7 @@ static void v2_strings_test(struct kunit *test)
 		KUNIT_EXPECT_EQ_MSG(test, drbd_test_v2_result(b), rows[i].code, "%u", i);
 		if (rows[i].code == 101)
 			KUNIT_EXPECT_STREQ(test, drbd_fake.new_name, text);
-		/* the same in the context, which is read before there can be a reply */
+		/* in the context, an invalid name is refused with an errno */
 		drbd_test_v2_begin(b, 7, NO_MINOR);
 		nest = drbd_test_nest(b, CONTEXT);
 		nla_put(b->skb, 2, rows[i].length + rows[i].zero, text);

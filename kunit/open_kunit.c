@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests for the open and close rules
+ * KUnit tests for the open rules
  */
 
 #include <kunit/test.h>
@@ -131,7 +131,7 @@ static void open_next_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, error, row->error);
 }
 
-/* With an unchanging state, each step is requested only once. */
+/* An open ends within a few steps, and a nonblocking one does not wait. */
 static void open_ends_test(struct kunit *test)
 {
 	unsigned int bits;

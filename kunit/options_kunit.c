@@ -14,7 +14,7 @@ struct option_row {
 	enum drbd_option_type type;
 	s64 def;
 	s64 min;
-	s64 max;
+	s64 max;	/* for a string, its length */
 	u32 mask;	/* of an enumeration */
 	u8 flags;	/* required and invariant */
 };
@@ -278,7 +278,7 @@ static void options_texts_test(struct kunit *test)
 	}
 }
 
-/* Indices of peer_ack_delay and node_id */
+/* Indices of node-id and peer-ack-delay in drbd_res_options */
 #define NODE_ID		3
 #define DELAY		7
 
@@ -352,7 +352,7 @@ static void options_invariant_test(struct kunit *test)
 	KUNIT_EXPECT_NULL(test, drbd_options_find_missing(&drbd_net_options, 0));
 }
 
-/* Compare with a model that tracks the origin of each option's value. */
+/* After a random change, each option has the given, default or old value. */
 static void options_random_test(struct kunit *test)
 {
 	struct drbd_net_conf *conf = kunit_kzalloc(test, 4 * sizeof(*conf), GFP_KERNEL);
@@ -391,7 +391,7 @@ struct net_row {
 	u32 fencing;
 	u32 on_congestion;
 	bool both_primary;
-	int result;
+	int result;	/* enum drbd_ret, by its number in the ABI */
 };
 
 static const struct net_row net_rows[] = {
@@ -503,8 +503,8 @@ static void options_device_test(struct kunit *test)
 struct name_row {
 	const char *desc;
 	const char *name;
-	int strict;
-	int other;
+	int strict;	/* result in strict mode */
+	int other;	/* result otherwise */
 };
 
 #define A16	"aaaaaaaaaaaaaaaa"

@@ -9,6 +9,7 @@
 #include "../io/peer_request_rules.h"
 
 #define FLAG(x)		DRBD_PEER_REQ_##x
+#define DP(x)		DRBD_DP_##x
 
 /* A received write; @flags is the expected result. */
 struct flags_row {
@@ -23,20 +24,27 @@ struct flags_row {
 
 static const struct flags_row flags_rows[] = {
 	{ "A", DRBD_P_DATA, 0, 118, 3, 1, FLAG(PEER_ACK) },
-	{ "B", DRBD_P_DATA, 128, 118, 3, 1, FLAG(PEER_ACK) | FLAG(RECV_ACK) },
-	{ "C", DRBD_P_DATA, 256, 118, 1, 1, FLAG(PEER_ACK) | FLAG(WRITE_ACK) },
-	{ "B, resync", DRBD_P_DATA, 388, 118, 2, 1,
+	{ "B", DRBD_P_DATA, DP(SEND_RECEIVE_ACK), 118, 3, 1,
+	  FLAG(PEER_ACK) | FLAG(RECV_ACK) },
+	{ "C", DRBD_P_DATA, DP(SEND_WRITE_ACK), 118, 1, 1,
+	  FLAG(PEER_ACK) | FLAG(WRITE_ACK) },
+	{ "B, resync", DRBD_P_DATA,
+	  DP(SEND_RECEIVE_ACK) | DP(SEND_WRITE_ACK) | DP(MAY_SET_IN_SYNC),
+	  118, 2, 1,
 	  FLAG(PEER_ACK) | FLAG(WRITE_ACK) | FLAG(MAY_SET_IN_SYNC) | FLAG(RECV_ACK) },
-	{ "8.4, C", DRBD_P_DATA, 256, 101, 3, 0, FLAG(WRITE_ACK) },
+	{ "8.4, C", DRBD_P_DATA, DP(SEND_WRITE_ACK), 101, 3, 0,
+	  FLAG(WRITE_ACK) },
 	{ "old, A", DRBD_P_DATA, 0, 99, 1, 0, 0 },
-	{ "old, B", DRBD_P_DATA, 256, 99, 2, 0, FLAG(RECV_ACK) },
+	{ "old, B", DRBD_P_DATA, DP(SEND_WRITE_ACK), 99, 2, 0, FLAG(RECV_ACK) },
 	{ "old, C", DRBD_P_DATA, 0, 99, 3, 0, FLAG(WRITE_ACK) },
-	{ "trim", DRBD_P_TRIM, 64, 118, 1, 1, FLAG(PEER_ACK) | FLAG(TRIM) },
-	{ "trim, may mean zeroes", DRBD_P_TRIM, 64, 118, 1, 0,
+	{ "trim", DRBD_P_TRIM, DP(DISCARD), 118, 1, 1,
+	  FLAG(PEER_ACK) | FLAG(TRIM) },
+	{ "trim, may mean zeroes", DRBD_P_TRIM, DP(DISCARD), 118, 1, 0,
 	  FLAG(PEER_ACK) | FLAG(TRIM) | FLAG(ZERO_OUT) },
-	{ "zeroes, unmap", DRBD_P_ZEROES, 1088, 118, 1, 1,
+	{ "zeroes, unmap", DRBD_P_ZEROES, DP(ZEROES) | DP(DISCARD), 118, 1, 1,
 	  FLAG(PEER_ACK) | FLAG(TRIM) | FLAG(ZERO_OUT) },
-	{ "zeroes", DRBD_P_ZEROES, 1024, 118, 1, 1, FLAG(PEER_ACK) | FLAG(ZERO_OUT) },
+	{ "zeroes", DRBD_P_ZEROES, DP(ZEROES), 118, 1, 1,
+	  FLAG(PEER_ACK) | FLAG(ZERO_OUT) },
 	{ "first with flags, A", DRBD_P_DATA, 0, 100, 3, 0, 0 },
 	{ "first with peer acks", DRBD_P_DATA, 0, 110, 3, 0, FLAG(PEER_ACK) },
 };

@@ -151,7 +151,7 @@ static void promote_script_test(struct kunit *test)
 }
 
 /*
- * Any sequence of results terminates, and without force, disks only become
+ * Random sequences of failures end, and without force, disks only become
  * UpToDate after fencing.
  */
 static void promote_bounded_test(struct kunit *test)

@@ -164,8 +164,10 @@ static void quorum_own_vote_test(struct kunit *test)
 /*
  * @own: U UpToDate, P Inconsistent, O Outdated, C Consistent, D intentionally
  *	or X accidentally diskless.
- * @peers: one vote letter each; F is connected and accidentally diskless, and q
- *	marks the preceding peer as quorate.
+ * @peers: one vote letter each; F is connected and accidentally diskless.
+ *	Suffixes: "q" is quorate, "?" may be newer, "!" was outdated by force.
+ *	A "+" makes this a forced promotion.
+ * @had_real, @had: the real and the enforced quorum before the change.
  * @how: * by tiebreaker, N by a quorate peer.
  *
  * The members from @voters on are expected values.
@@ -258,12 +260,11 @@ static const struct decide_row decide_rows[] = {
 	{ 'D', "U Q", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 1, '*' },
 	{ 'D', "U O", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 1, '*' },
 	{ 'D', "U O", MAJ, OFF, 0, 0, 2, 2, 0, 1, 1, 0, '-' },
-	/* Both may be UpToDate by now. */
+	/* A diskless node cannot tell if the Outdated ones were resynced. */
 	{ 'D', "Uq O O", MAJ, OFF, 1, 1, 3, 2, 0, 1, 1, 1, 'N' },
 	{ 'D', "U O O", MAJ, OFF, 1, 1, 3, 2, 0, 1, 1, 0, '-' },
 	{ 'D', "F U", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 1, '*' },
 	{ 'D', "F U U K", MAJ, OFF, 0, 0, 4, 3, 0, 2, 2, 0, '-' },
-	/* Suffixes: "?" may be newer, "!" was outdated by force. "+" forces this change. */
 	{ 'U', "F K", MAJ, OFF, 0, 0, 3, 2, 0, 2, 1, 1, '-' },
 	{ 'U', "F? K", MAJ, OFF, 0, 0, 3, 2, 0, 1, 1, 0, '-' },
 	{ 'U', "F? O", MAJ, OFF, 0, 0, 3, 2, 0, 1, 1, 0, '-' },

@@ -384,12 +384,8 @@ static u32 ev(struct drbd_request *req, enum drbd_request_event event)
 /* The master bio was completed without the aborted local bio. */
 static void request_late_test(struct kunit *test)
 {
-	static const struct {
-		enum drbd_request_event end;
-		u32 fx;
-	} ends[] = {
-		{ EV(LOCAL_OK), FX(LOCAL_LATE) | FX(DONE) },
-		{ EV(LOCAL_WRITE_ERROR), FX(LOCAL_LATE) | FX(DONE) },
+	static const enum drbd_request_event ends[] = {
+		EV(LOCAL_OK), EV(LOCAL_WRITE_ERROR),
 	};
 	int i;
 
@@ -402,15 +398,11 @@ static void request_late_test(struct kunit *test)
 		ev(&req, EV(LOCAL_SUBMIT));
 		ev(&req, EV(SUBMITTED));
 		KUNIT_EXPECT_EQ(test, ev(&req, EV(LOCAL_ABORT)), FX(COMPLETE));
-		KUNIT_EXPECT_EQ(test, drbd_request_complete(&req, &verdict), 0);
+		KUNIT_EXPECT_EQ(test, drbd_request_complete(&req, &verdict),
+				FX(DONE));
 		KUNIT_EXPECT_EQ(test, verdict.outcome, DRBD_REQ_ERROR);
-		/*
-		 * Its activity log references stay until the disk returns it.
-		 */
-		KUNIT_EXPECT_EQ(test, req.done_refs, 1);
-		KUNIT_EXPECT_EQ(test, drbd_request_settle(&req), FX(MISUSE));
-		KUNIT_EXPECT_EQ(test, ev(&req, ends[i].end), ends[i].fx);
 		KUNIT_EXPECT_EQ(test, drbd_request_settle(&req), FX(AL_PUT) | FX(UNLOG));
+		KUNIT_EXPECT_EQ(test, ev(&req, ends[i]), FX(LOCAL_LATE));
 	}
 }
 

@@ -134,7 +134,7 @@ static bool may_settle(struct world *w, struct entry *e)
 	struct entry *older = e->write ? older_write(w, e) : NULL;
 	int p;
 
-	if (!e->completed || e->local == ABORTED || (older && !older->settled))
+	if (!e->completed || (older && !older->settled))
 		return false;
 	for (p = 0; p < PEERS; p++) {
 		if (is_data(&e->net[p]) && !e->net[p].stable)

@@ -26,7 +26,7 @@ static struct order_table *make_table(struct kunit *test)
 	KUNIT_ASSERT_NOT_NULL(test, table);
 	for (i = 0; i < TEST_DEVICES; i++) {
 		table->devices[i] = (struct drbd_order_device) {
-			.minor = 10 + i, .after = DRBD_NO_MINOR, .has_disk = true,
+			.minor = 10 + i, .after = DRBD_RESYNC_AFTER_NONE, .has_disk = true,
 			.resource = i / 2, .peers = table->peers[i], .nr_peers = TEST_PEERS,
 		};
 		for (j = 0; j < TEST_PEERS; j++)
@@ -78,6 +78,26 @@ static void order_check_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_resync_may_run(devices, 8, 3));
 }
 
+/* Count the peers whose pause flags differ. */
+static int count_changes(const struct order_table *a,
+			 const struct order_table *b)
+{
+	int i, j, n = 0;
+
+	for (i = 0; i < TEST_DEVICES; i++)
+		for (j = 0; j < TEST_PEERS; j++)
+			n += a->peers[i][j].pause != b->peers[i][j].pause;
+	return n;
+}
+
+static int apply_after(struct order_table *table, bool set)
+{
+	struct order_table before = *table;
+
+	drbd_resync_after_apply(table->devices, TEST_DEVICES, set);
+	return count_changes(&before, table);
+}
+
 static void order_chain_test(struct kunit *test)
 {
 	struct order_table *table = make_table(test);
@@ -94,25 +114,25 @@ static void order_chain_test(struct kunit *test)
 	table->peers[2][1].repl = DRBD_R_VERIFY_S;
 	KUNIT_EXPECT_FALSE(test, drbd_resync_may_run(devices, 8, 1));
 	/* both of 10, and the one of 11 that is connected */
-	KUNIT_EXPECT_EQ(test, drbd_resync_after_apply(devices, 8, true), 3);
+	KUNIT_EXPECT_EQ(test, apply_after(table, true), 3);
 	KUNIT_EXPECT_EQ(test, table->peers[1][1].pause, 0);
 	KUNIT_EXPECT_TRUE(test, devices[0].changed && devices[1].changed);
 	KUNIT_EXPECT_FALSE(test, devices[2].changed || devices[3].changed);
-	KUNIT_EXPECT_EQ(test, drbd_resync_after_apply(devices, 8, true), 0);
-	KUNIT_EXPECT_EQ(test, drbd_resync_after_apply(devices, 8, false), 0);
+	KUNIT_EXPECT_EQ(test, apply_after(table, true), 0);
+	KUNIT_EXPECT_EQ(test, apply_after(table, false), 0);
 	follow_flags(table);
 	KUNIT_EXPECT_EQ(test, table->peers[1][0].repl, DRBD_R_PAUSED_SYNC_T);
 
 	table->peers[2][1].repl = DRBD_R_ESTABLISHED;
-	KUNIT_EXPECT_EQ(test, drbd_resync_after_apply(devices, 8, false), 1);
+	KUNIT_EXPECT_EQ(test, apply_after(table, false), 1);
 	KUNIT_EXPECT_EQ(test, table->peers[1][0].pause, 0);
 	KUNIT_EXPECT_NE(test, table->peers[0][0].pause, 0);
 	table->peers[1][0].repl = DRBD_R_ESTABLISHED;
 	/* paused by the user, 11 still comes first */
 	table->peers[1][0].pause = DRBD_PAUSE_USER;
-	KUNIT_EXPECT_EQ(test, drbd_resync_after_apply(devices, 8, false), 0);
+	KUNIT_EXPECT_EQ(test, apply_after(table, false), 0);
 	table->peers[1][0].pause = 0;
-	KUNIT_EXPECT_EQ(test, drbd_resync_after_apply(devices, 8, false), 2);
+	KUNIT_EXPECT_EQ(test, apply_after(table, false), 2);
 	/* a chain ends where there is no disk */
 	table->peers[2][0].repl = DRBD_R_SYNC_SOURCE;
 	KUNIT_EXPECT_FALSE(test, drbd_resync_may_run(devices, 8, 0));
@@ -137,11 +157,9 @@ static void order_fixed_point_test(struct kunit *test)
 			table->peers[i][1].repl = DRBD_R_OFF;
 		}
 		table->peers[first][0].pause = DRBD_PAUSE_PEER;
-		KUNIT_EXPECT_EQ(test, drbd_resync_after_apply(table->devices, TEST_DEVICES, true),
-				7);
+		KUNIT_EXPECT_EQ(test, apply_after(table, true), 7);
 		table->peers[first][0].pause = 0;
-		KUNIT_EXPECT_EQ(test, drbd_resync_after_apply(table->devices, TEST_DEVICES, false),
-				7);
+		KUNIT_EXPECT_EQ(test, apply_after(table, false), 7);
 	}
 }
 
@@ -174,6 +192,14 @@ static void order_no_cycle_test(struct kunit *test)
 	KUNIT_EXPECT_GT(test, accepted, 500);
 }
 
+static int apply_limit(struct order_table *table, u32 limit)
+{
+	struct order_table before = *table;
+
+	drbd_resync_parallel(table->devices, TEST_DEVICES, limit);
+	return count_changes(&before, table);
+}
+
 static void order_parallel_test(struct kunit *test)
 {
 	struct order_table *table = make_table(test);
@@ -188,26 +214,26 @@ static void order_parallel_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_resync_admit(devices, 8, 4, 0));
 	/* its volume is counted already */
 	KUNIT_EXPECT_TRUE(test, drbd_resync_admit(devices, 8, 0, 4));
-	KUNIT_EXPECT_EQ(test, drbd_resync_parallel(devices, 8, 4), 0);
+	KUNIT_EXPECT_EQ(test, apply_limit(table, 4), 0);
 
 	/* a verify stays, the next ones pause */
 	table->peers[0][1].repl = DRBD_R_VERIFY_T;
-	KUNIT_EXPECT_EQ(test, drbd_resync_parallel(devices, 8, 2), 2);
+	KUNIT_EXPECT_EQ(test, apply_limit(table, 2), 2);
 	KUNIT_EXPECT_EQ(test, table->peers[0][0].pause, 0);
 	KUNIT_EXPECT_EQ(test, table->peers[1][0].pause, DRBD_PAUSE_PARALLEL);
 	KUNIT_EXPECT_EQ(test, table->peers[2][0].pause, DRBD_PAUSE_PARALLEL);
 	KUNIT_EXPECT_EQ(test, table->peers[3][0].pause, 0);
 	follow_flags(table);
-	KUNIT_EXPECT_EQ(test, drbd_resync_parallel(devices, 8, 2), 0);
+	KUNIT_EXPECT_EQ(test, apply_limit(table, 2), 0);
 
 	/* one ends: device 1 has the same resource, but is paused otherwise */
 	table->peers[3][0].repl = DRBD_R_ESTABLISHED;
 	table->peers[1][0].pause |= DRBD_PAUSE_USER;
-	KUNIT_EXPECT_EQ(test, drbd_resync_parallel(devices, 8, 2), 1);
+	KUNIT_EXPECT_EQ(test, apply_limit(table, 2), 1);
 	KUNIT_EXPECT_EQ(test, table->peers[2][0].pause, 0);
 	follow_flags(table);
 	KUNIT_EXPECT_EQ(test, table->peers[2][0].repl, DRBD_R_SYNC_TARGET);
-	KUNIT_EXPECT_EQ(test, drbd_resync_parallel(devices, 8, 0), 1);
+	KUNIT_EXPECT_EQ(test, apply_limit(table, 0), 1);
 	KUNIT_EXPECT_EQ(test, table->peers[1][0].pause, DRBD_PAUSE_USER);
 }
 
@@ -222,7 +248,7 @@ static void order_parallel_inconsistent_test(struct kunit *test)
 	table->peers[1][0] = (struct drbd_order_peer) { DRBD_R_PAUSED_SYNC_S, DRBD_PAUSE_PARALLEL };
 	table->peers[2][0] = (struct drbd_order_peer) { DRBD_R_PAUSED_SYNC_T, DRBD_PAUSE_PARALLEL };
 	KUNIT_EXPECT_TRUE(test, drbd_resync_admit(table->devices, 8, 4, 1));
-	KUNIT_EXPECT_EQ(test, drbd_resync_parallel(table->devices, 8, 1), 1);
+	KUNIT_EXPECT_EQ(test, apply_limit(table, 1), 1);
 	KUNIT_EXPECT_EQ(test, table->peers[2][0].pause, 0);
 }
 
@@ -236,13 +262,13 @@ static void order_parallel_same_resource_test(struct kunit *test)
 	table->peers[5][0] = (struct drbd_order_peer) { DRBD_R_SYNC_SOURCE, 0 };
 	/* a second peer of a running volume does not count against the limit */
 	table->peers[5][1] = (struct drbd_order_peer) { DRBD_R_PAUSED_SYNC_S, DRBD_PAUSE_PARALLEL };
-	KUNIT_EXPECT_EQ(test, drbd_resync_parallel(table->devices, 8, 2), 2);
+	KUNIT_EXPECT_EQ(test, apply_limit(table, 2), 2);
 	KUNIT_EXPECT_EQ(test, table->peers[0][0].pause, DRBD_PAUSE_PARALLEL);
 	KUNIT_EXPECT_EQ(test, table->peers[4][0].pause, 0);
 	KUNIT_EXPECT_EQ(test, table->peers[5][1].pause, 0);
 	/* a resync that ends while the limit pauses it leaves no flag */
 	table->peers[0][0].repl = DRBD_R_ESTABLISHED;
-	KUNIT_EXPECT_EQ(test, drbd_resync_parallel(table->devices, 8, 2), 1);
+	KUNIT_EXPECT_EQ(test, apply_limit(table, 2), 1);
 	KUNIT_EXPECT_EQ(test, table->peers[0][0].pause, 0);
 }
 
@@ -297,7 +323,7 @@ static void order_parallel_random_test(struct kunit *test)
 			KUNIT_ASSERT_EQ(test, running, verify);
 		else if (running < limit)
 			KUNIT_ASSERT_EQ(test, waiting, 0);
-		KUNIT_ASSERT_EQ(test, drbd_resync_parallel(table->devices, TEST_DEVICES, limit), 0);
+		KUNIT_ASSERT_EQ(test, apply_limit(table, limit), 0);
 	}
 }
 

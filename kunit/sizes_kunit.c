@@ -61,7 +61,7 @@ static const struct agree_row agree_rows[] = {
 	/* resize */
 	{ "resize beyond what was known", { A(2000) }, 2000, 0, 0, 2800, 0, 0, 0, 2800 },
 	{ "resize, less than was known", { A(2500) }, 2500, 0, 0, 2400, 0, 0, 0, 2400 },
-	{ "resize, diskless", { A(0) }, 2000, 0, 0, 3000, 0, 0, 0, DRBD_SIZE_UNLIMITED },
+	{ "resize, diskless", { A(0) }, 2000, 0, 0, 3000, 0, 0, 0, BIT_ULL(41) },
 	{ "resize, one gone", { A(2000), G }, 2000, 0, 0, 2000, 0, 0, 0, 2800 },
 	{ "resize, one gone, assumed", { A(2000), G }, 2000, 0, ASSUME, 2800, 0, 1, 0, 2800 },
 	{ "resize, one did not answer", { A(2000), K(2300) }, 2000, 0, 0, 2300, 0, 0, 0, 2800 },
@@ -143,10 +143,7 @@ static void sizes_property_test(struct kunit *test)
 		}
 		if (gone && query.last_agreed)
 			KUNIT_EXPECT_LE(test, answer.size, query.last_agreed);
-		/*
-		 * ASSUME_SPACE never shrinks, and only matters with absent
-		 * peers.
-		 */
+		/* ASSUME_SPACE never shrinks, and needs an absent peer. */
 		query.flags = ASSUME;
 		query.user_size = 0;
 		drbd_size_agree(&query, &more);
@@ -168,14 +165,6 @@ static void sizes_announce_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_size_to_announce(&here, 101), 0);
 	here.smallest_attached = 0;
 	KUNIT_EXPECT_EQ(test, drbd_size_to_announce(&here, 124), 0);
-}
-
-static void sizes_limit_test(struct kunit *test)
-{
-	KUNIT_EXPECT_EQ(test, drbd_size_limit(DRBD_D_UP_TO_DATE, 3000), 3000);
-	KUNIT_EXPECT_EQ(test, drbd_size_limit(DRBD_D_NEGOTIATING, 3000), 3000);
-	KUNIT_EXPECT_EQ(test, drbd_size_limit(DRBD_D_DISKLESS, 3000), 2199023255552ULL);
-	KUNIT_EXPECT_EQ(test, drbd_size_limit(DRBD_D_FAILED, 3000), 2199023255552ULL);
 }
 
 struct receive_row {
@@ -388,7 +377,6 @@ static struct kunit_case sizes_cases[] = {
 	KUNIT_CASE_PARAM(sizes_agree_test, agree_gen_params),
 	KUNIT_CASE(sizes_property_test),
 	KUNIT_CASE(sizes_announce_test),
-	KUNIT_CASE(sizes_limit_test),
 	KUNIT_CASE_PARAM(sizes_receive_test, receive_gen_params),
 	KUNIT_CASE(sizes_handshakes_test),
 	KUNIT_CASE_PARAM(sizes_change_test, change_gen_params),

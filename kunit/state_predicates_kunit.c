@@ -124,7 +124,7 @@ static const struct outdate_row outdate_rows[] = {
 	{ "Diskless Primary comes", "OFF0 c0.peer=Pri p0.pdsk=Diskless", "p0.repl=Established",
 	  true },
 	{ "Diskless Primary is there", "c0.peer=Pri p0.pdsk=Diskless", "", false },
-	{ "Diskless Primary comes as target", "OFF0 c0.peer=Pri p0.pdsk=Diskless",
+	{ "Diskless Primary, not Established", "OFF0 c0.peer=Pri p0.pdsk=Diskless",
 	  "p0.repl=WFBitMapS", false },
 	{ "Primary with a disk comes", "OFF0 c0.peer=Pri", "p0.repl=Established", false },
 	{ "local Primary", "role=Pri", "", false },

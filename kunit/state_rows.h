@@ -401,7 +401,7 @@ static inline bool rows_word(struct rows_world *w, enum drbd_state_when when, co
 			len -= 2;
 		}
 	}
-	if (c >= w->s.nconn || d >= w->s.ndev)
+	if ((c && c >= w->s.nconn) || d >= w->s.ndev)
 		return false;
 	if (*word == '+')
 		return rows_set(w, when, c, d, word + 1, len - 1, "1", 1);

@@ -83,9 +83,9 @@ static const struct rule_row rule_rows[] = {
 	{ "peer disk lost: a target that lacks data", 1,
 	  "p0.repl=SyncSource p0.pdsk=Inconsistent p0.oos_bits=1", "c0.cs=TearDown p0.repl=Off", 0,
 	  "c0.peer=Unk" },
-	{ "resync ends", 1, "p0.repl=SyncTarget p0.resync_active=1 disk=Inconsistent",
+	{ "source lost", 1, "p0.repl=SyncTarget p0.resync_active=1 disk=Inconsistent",
 	  "c0.cs=TearDown p0.repl=Off", 0, "c0.peer=Unk p0.pdsk=DUnknown p0.resync_active=0" },
-	{ "resync ends: still draining", 1, "p0.resync_active=1", "c0.cs=TearDown p0.repl=Off", 0,
+	{ "source lost while draining", 1, "p0.resync_active=1", "c0.cs=TearDown p0.repl=Off", 0,
 	  "c0.peer=Unk p0.pdsk=DUnknown p0.resync_active=0" },
 	{ "dependency cleared", 1, "OFF0(Disconnecting) p0.rs_susp_dependency=1 disk=Diskless",
 	  "c0.cs=StandAlone", 0, "p0.rs_susp_dependency=0" },
@@ -132,7 +132,7 @@ static const struct rule_row rule_rows[] = {
 	{ "pause source: while all targets are paused", 2, "p0.repl=PausedSyncT p0.rs_susp_user=1\n"
 	  "disk=Inconsistent", "p1.repl=SyncSource", 0,
 	  "p1.repl=PausedSyncS p1.rs_susp_other_c=1 p1.pdsk=Consistent" },
-	{ "pause source: not while still draining", 2, "p0.repl=WFBitMapT disk=Inconsistent",
+	{ "pause source: own disk is Inconsistent", 2, "p0.repl=WFBitMapT disk=Inconsistent",
 	  "p1.repl=SyncSource", 0, "p1.repl=PausedSyncS p1.pdsk=Consistent" },
 	{ "source choice: bad ones are no candidates", 2, "p0.repl=WFBitMapT p1.repl=WFBitMapT\n"
 	  "disk=Outdated p0.rs_susp_peer=1 p1.pdsk=Inconsistent",
@@ -162,6 +162,12 @@ static const struct rule_row rule_rows[] = {
 	  "p0.repl=Ahead", 0, "" },
 	{ "a failed disk is not upgraded", 1, "disk=Failed", "disk=UpToDate p0.rs_susp_user=1", 0,
 	  "disk=Failed" },
+	{ "a disk that is gone is not upgraded", 1, "disk=Diskless", "disk=UpToDate", DRBD_CHG_HARD,
+	  "disk=Diskless" },
+	{ "8.4 initial source", 1, "c0.apv=101 disk=Inconsistent p0.pdsk=Inconsistent uuid=4\n"
+	  "p0.peer_uuid=4", "p0.repl=StartingSyncS", 0, "disk=UpToDate" },
+	{ "8.4 initial target", 1, "c0.apv=101 disk=Inconsistent p0.pdsk=Inconsistent uuid=4\n"
+	  "p0.peer_uuid=4", "p0.repl=StartingSyncT", 0, "p0.pdsk=UpToDate" },
 	{ "peer disk fails: while detached", 1, "p0.pdsk=Diskless", "p0.pdsk=Detaching", 0,
 	  "p0.pdsk=Diskless" },
 	{ "follow peer: to Consistent", 1, "disk=Outdated p0.pdsk=Consistent p0.+got_stable", "", 0,
@@ -325,7 +331,7 @@ static const struct rule_row rule_rows[] = {
 	  DRBD_CHG_HARD, "c0.peer=Unk p0.pdsk=DUnknown disk=Consistent" },
 	{ "Primary lost: 8.4", 1, "c0.peer=Pri c0.apv=101", "c0.cs=Timeout p0.repl=Off",
 	  DRBD_CHG_HARD, "c0.peer=Unk p0.pdsk=DUnknown" },
-	{ "Primary lost: P_DISCONNECT", 1, "c0.peer=Pri", "c0.cs=Disconnecting p0.repl=Off",
+	{ "Primary lost: not by force", 1, "c0.peer=Pri", "c0.cs=Disconnecting p0.repl=Off",
 	  DRBD_CHG_LOCAL_ONLY, "c0.peer=Unk p0.pdsk=DUnknown" },
 	{ "no data: Secondary", 1, "susp_nod=1 on-no-data=suspend-io", "", DRBD_CHG_FORCE_RECALC,
 	  "susp_nod=0" },
@@ -508,10 +514,32 @@ static void want_replication_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, w->pd[0].old.replication);
 }
 
+/* Does a Primary that loses a peer and keeps quorum hold its I/O? */
+static bool holds_io(struct kunit *test, bool by_tiebreaker, bool borrowed)
+{
+	struct rows_world *w = rows_world(test, 2, 1, "role=Pri quorum=majority");
+
+	drbd_state_set_cstate(&w->s, 0, DRBD_C_TIMEOUT);
+	drbd_state_sanitize(&w->s, DRBD_CHG_HARD);
+	w->dev[0].quorum_computed = (struct drbd_quorum_result) {
+		.real = true, .by_tiebreaker = by_tiebreaker, .borrowed = borrowed,
+	};
+	drbd_state_sanitize_io(&w->s, DRBD_CHG_HARD);
+	return w->s.new.resume_held && w->s.new.susp_nod;
+}
+
+static void lost_voter_test(struct kunit *test)
+{
+	KUNIT_EXPECT_FALSE(test, holds_io(test, false, false));
+	KUNIT_EXPECT_TRUE(test, holds_io(test, true, false));
+	KUNIT_EXPECT_TRUE(test, holds_io(test, false, true));
+}
+
 static struct kunit_case sanitize_cases[] = {
 	KUNIT_CASE_PARAM(rule_test, rule_gen_params),
 	KUNIT_CASE_PARAM(select_test, select_gen_params),
 	KUNIT_CASE(want_replication_test),
+	KUNIT_CASE(lost_voter_test),
 	{}
 };
 

@@ -2,8 +2,7 @@
 /*
  * KUnit tests for establishing TCP connections
  *
- * Both ends are transports on loopback addresses, or one end is a raw socket
- * that misbehaves.
+ * Both ends are transports on loopback addresses, or one end is a raw socket.
  */
 
 #include <linux/delay.h>
@@ -49,6 +48,15 @@ static struct test_node *first_attempt(struct kunit *test, struct socket **liste
 	*sock = drbd_pair_raw_accept(test, *listener);
 	KUNIT_EXPECT_EQ(test, drbd_pair_raw_recv(*sock, buf, 8), 8);
 	return node;
+}
+
+/* Wait for the other end to close or reset @sock. False after TEST_LIMIT. */
+static bool raw_closed(struct socket *sock)
+{
+	u8 byte;
+	int n = drbd_pair_raw_recv(sock, &byte, 1);
+
+	return n <= 0 && n != -EAGAIN;
 }
 
 static void close_both(struct test_node *a, struct test_node *b)
@@ -164,7 +172,6 @@ static void connect_stranger_test(struct kunit *test)
 {
 	struct test_node *a, *b;
 	struct socket *raw;
-	u8 byte;
 
 	drbd_pair_create(test);
 	a = drbd_pair_node(test, 0);
@@ -172,7 +179,7 @@ static void connect_stranger_test(struct kunit *test)
 	drbd_pair_start(a, drbd_pair_connect_fn);
 	raw = drbd_pair_raw_connect(test, 9, 1);
 	drbd_pair_raw_send(raw, first_data, sizeof(first_data));
-	KUNIT_EXPECT_LE(test, drbd_pair_raw_recv(raw, &byte, 1), 0);
+	KUNIT_EXPECT_TRUE(test, raw_closed(raw));
 	sock_release(raw);
 
 	drbd_pair_start(b, drbd_pair_connect_fn);
@@ -187,8 +194,8 @@ static void connect_garbage_test(struct kunit *test)
 	static const u8 magic[] = { 0, 0, 0, 0, 0, 0, 0, 8 };
 	static const u8 command[] = { 0x83, 0x74, 0x02, 0x67, 0xff, 0xfe, 0, 0x48 };
 	struct socket *wrong, *other, *part, *mute, *many[12];
+	struct drbd_transport_conf conf;
 	struct test_node *a, *b;
-	u8 byte;
 	int i;
 
 	drbd_pair_create(test);
@@ -202,20 +209,25 @@ static void connect_garbage_test(struct kunit *test)
 	drbd_pair_raw_send(part, first_data, 5);
 	drbd_pair_raw_send(wrong, magic, sizeof(magic));
 	drbd_pair_raw_send(other, command, sizeof(command));
-	KUNIT_EXPECT_LE(test, drbd_pair_raw_recv(wrong, &byte, 1), 0);
-	KUNIT_EXPECT_LE(test, drbd_pair_raw_recv(other, &byte, 1), 0);
+	KUNIT_EXPECT_TRUE(test, raw_closed(wrong));
+	KUNIT_EXPECT_TRUE(test, raw_closed(other));
 	/* these wait for the rest of a packet that never arrives */
-	KUNIT_EXPECT_LE(test, drbd_pair_raw_recv(part, &byte, 1), 0);
-	KUNIT_EXPECT_LE(test, drbd_pair_raw_recv(mute, &byte, 1), 0);
+	KUNIT_EXPECT_TRUE(test, raw_closed(part));
+	KUNIT_EXPECT_TRUE(test, raw_closed(mute));
 	sock_release(wrong);
 	sock_release(other);
 	sock_release(part);
 	sock_release(mute);
 
-	for (i = 0; i < ARRAY_SIZE(many); i++)
+	/* with too many, the oldest is dropped long before its deadline */
+	conf = a->t->conf;
+	conf.ping_timeo = 10 * TEST_LIMIT / HZ;
+	KUNIT_EXPECT_EQ(test, drbd_transport_set_conf(a->t, &conf), 0);
+	for (i = 0; i < ARRAY_SIZE(many); i++) {
 		many[i] = drbd_pair_raw_connect(test, 2, 1);
-	/* with too many, the oldest are dropped */
-	KUNIT_EXPECT_LE(test, drbd_pair_raw_recv(many[0], &byte, 1), 0);
+		msleep(20); /* those being examined do not count */
+	}
+	KUNIT_EXPECT_TRUE(test, raw_closed(many[0]));
 	drbd_pair_start(b, drbd_pair_connect_fn);
 	KUNIT_EXPECT_EQ(test, drbd_pair_join(a), 0);
 	KUNIT_EXPECT_EQ(test, drbd_pair_join(b), 0);
@@ -240,7 +252,7 @@ static void connect_crossed_test(struct kunit *test)
 
 	data = drbd_pair_raw_connect(test, 1, 2);
 	drbd_pair_raw_send(data, first_data, sizeof(first_data));
-	KUNIT_EXPECT_LE(test, drbd_pair_raw_recv(mine, buf, 1), 0);
+	KUNIT_EXPECT_TRUE(test, raw_closed(mine));
 	control = drbd_pair_raw_connect(test, 1, 2);
 	drbd_pair_raw_send(control, first_control, sizeof(first_control));
 	KUNIT_EXPECT_EQ(test, drbd_pair_join(b), 0);
@@ -279,9 +291,41 @@ static void connect_half_test(struct kunit *test)
 	sock_release(listener);
 }
 
+/* A peer that accepts and closes each socket does not starve the next path. */
+static void connect_closing_test(struct kunit *test)
+{
+	unsigned long limit = jiffies + TEST_LIMIT;
+	struct socket *closing, *other, *sock;
+	bool reached = false;
+	struct test_node *b;
+	int closed = 0;
+
+	b = drbd_pair_node_create(test, 1);
+	KUNIT_ASSERT_EQ(test, drbd_pair_path(b, 0, 2, 0, 1), 0);
+	KUNIT_ASSERT_EQ(test, drbd_pair_path(b, 0, 2, 0, 3), 0);
+	closing = drbd_pair_raw_listen(test, 1);
+	other = drbd_pair_raw_listen(test, 3);
+	drbd_pair_start(b, drbd_pair_connect_fn);
+	while (!reached && closed < 5 && time_before(jiffies, limit)) {
+		if (!kernel_accept(closing, &sock, O_NONBLOCK)) {
+			sock_release(sock);
+			closed++;
+		}
+		if (!kernel_accept(other, &sock, O_NONBLOCK)) {
+			sock_release(sock);
+			reached = true;
+		}
+		msleep(20); /* poll */
+	}
+	KUNIT_EXPECT_TRUE(test, reached);
+	sock_release(other);
+	sock_release(closing);
+}
+
 /* Options change while connecting; a listener keeps its old buffer sizes. */
 static void connect_options_test(struct kunit *test)
 {
+	unsigned long limit = jiffies + TEST_LIMIT;
 	struct drbd_transport_stats stats;
 	struct drbd_transport_conf conf;
 	struct test_node *a, *b;
@@ -291,9 +335,12 @@ static void connect_options_test(struct kunit *test)
 	a = drbd_pair_node(test, 0);
 	b = drbd_pair_node(test, 1);
 	conf = a->t->conf;
+	conf.rcvbuf_size = SZ_16K;
+	KUNIT_EXPECT_EQ(test, drbd_transport_set_conf(a->t, &conf), 0);
+	conf.rcvbuf_size = SZ_1M;
 	conf.sndbuf_size = SZ_16K;
 	drbd_pair_start(a, drbd_pair_connect_fn);
-	while (!listening(a, 0))
+	while (!listening(a, 0) && time_before(jiffies, limit))
 		usleep_range(100, 1000); /* poll */
 	KUNIT_EXPECT_EQ(test, drbd_transport_set_conf(a->t, &conf), 0);
 	drbd_pair_start(b, drbd_pair_connect_fn);
@@ -332,6 +379,7 @@ static void connect_errors_test(struct kunit *test)
 	struct test_node *a = drbd_pair_node_create(test, 0), *b = drbd_pair_node_create(test, 1);
 	struct sockaddr_storage nowhere, my, peer, six;
 	int len = drbd_pair_v4(&peer, 0, 2, TEST_PORT);
+	unsigned long limit;
 	struct socket *taken;
 
 	KUNIT_EXPECT_TRUE(test,
@@ -346,7 +394,7 @@ static void connect_errors_test(struct kunit *test)
 	drbd_pair_start(a, drbd_pair_connect_fn);
 	KUNIT_EXPECT_EQ(test, drbd_pair_join(a), -EADDRNOTAVAIL);
 
-	/* connect() fails with an unusual error, as after ICMPv6 "prohibited" */
+	/* an IPv6 peer makes connect() fail with an unusual error */
 	drbd_pair_v4(&my, 0, 1, TEST_PORT);
 	KUNIT_ASSERT_EQ(test,
 			drbd_pair_path_addr(a, &my, len, &six, drbd_pair_v6(&six, TEST_PORT)), 0);
@@ -362,7 +410,19 @@ static void connect_errors_test(struct kunit *test)
 	taken = drbd_pair_raw_listen(test, 2);
 	drbd_pair_start(b, drbd_pair_connect_fn);
 	KUNIT_EXPECT_EQ(test, drbd_pair_join(b), -EADDRINUSE);
+
+	/* if another path listens, the first is skipped until its port is free */
+	KUNIT_EXPECT_EQ(test, drbd_pair_path(b, 1, 2, 1, 8), 0);
+	drbd_pair_start(b, drbd_pair_connect_fn);
+	limit = jiffies + TEST_LIMIT;
+	while (!listening(b, b->paths - 1) && time_before(jiffies, limit))
+		usleep_range(100, 1000); /* poll */
+	KUNIT_EXPECT_FALSE(test, listening(b, 0));
 	sock_release(taken);
+	drbd_pair_start(a, drbd_pair_connect_fn);
+	KUNIT_EXPECT_EQ(test, drbd_pair_join(a), 0);
+	KUNIT_EXPECT_EQ(test, drbd_pair_join(b), 0);
+	KUNIT_EXPECT_TRUE(test, established(b, 0));
 }
 
 /* Paths come and go while both ends try to connect. */
@@ -407,7 +467,7 @@ static void connect_remove_test(struct kunit *test)
 	b = first_attempt(test, &listener, &mine, buf);
 	KUNIT_ASSERT_EQ(test, drbd_pair_path(b, 3, 2, 3, 1), 0);
 	KUNIT_EXPECT_EQ(test, drbd_pair_unpath(b, 0), 0);
-	KUNIT_EXPECT_LE(test, drbd_pair_raw_recv(mine, buf, 1), 0);
+	KUNIT_EXPECT_TRUE(test, raw_closed(mine));
 	KUNIT_EXPECT_EQ(test, drbd_pair_unpath(b, 0), 0);
 	KUNIT_EXPECT_EQ(test, drbd_pair_join(b), -EDESTADDRREQ);
 	sock_release(mine);
@@ -434,7 +494,7 @@ static void connect_failover_test(struct kunit *test)
 		KUNIT_EXPECT_EQ(test, established(b, used), 1);
 		KUNIT_EXPECT_EQ(test, established(a, !used), 0);
 		if (round & 1) /* reset instead of a graceful close */
-			sock_no_linger(drbd_tcp(b->t)->stream[DRBD_CONTROL_STREAM]->sock->sk);
+			drbd_pair_reset(b, DRBD_CONTROL_STREAM);
 		drbd_pair_close(b);
 		test_wait(a, atomic_read(&a->closed) == 1);
 		KUNIT_EXPECT_LE(test, drbd_pair_expect(a, 0, 1), 0);
@@ -444,10 +504,7 @@ static void connect_failover_test(struct kunit *test)
 		KUNIT_EXPECT_TRUE(test, test_bit(DRBD_PATH_ESTABLISHED, &path->flags));
 		drbd_pair_exchange(a, b);
 		/* restore the removed path for the next round */
-		KUNIT_ASSERT_EQ(test,
-				used ? drbd_pair_path(b, 1, 2, 1, 1) : drbd_pair_path(b, 0, 2, 0,
-										      1),
-				0);
+		KUNIT_ASSERT_EQ(test, drbd_pair_path(b, used, 2, used, 1), 0);
 		if (!used)
 			swap(b->path[0], b->path[1]);
 	}
@@ -497,6 +554,7 @@ static struct kunit_case connect_cases[] = {
 	KUNIT_CASE_SLOW(connect_garbage_test),
 	KUNIT_CASE(connect_crossed_test),
 	KUNIT_CASE(connect_half_test),
+	KUNIT_CASE_SLOW(connect_closing_test),
 	KUNIT_CASE(connect_options_test),
 	KUNIT_CASE(connect_abort_test),
 	KUNIT_CASE(connect_errors_test),

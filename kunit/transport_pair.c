@@ -55,11 +55,12 @@ static bool test_send_timed_out(struct drbd_transport *t, enum drbd_stream strea
 				unsigned int times)
 {
 	struct test_node *node = owner(t);
+	bool give_up = atomic_inc_return(&node->send_timeouts) > node->patience;
 
 	might_sleep();
 	lockdep_assert_held(&t->send_lock[stream]);
 	wake_up(&node->wait);
-	return atomic_inc_return(&node->send_timeouts) > node->patience;
+	return give_up;
 }
 
 static const struct drbd_transport_owner_ops test_owner_ops = {
@@ -118,7 +119,7 @@ static void test_count_sockets(struct kunit *test, s64 before)
 {
 	unsigned long limit = jiffies + TEST_LIMIT;
 
-	if (!IS_BUILTIN(CONFIG_DRBD_TRANSPORT_KUNIT_TEST))
+	if (system_state >= SYSTEM_RUNNING)
 		return;
 	while (test_sockets() > before && time_before(jiffies, limit))
 		schedule_timeout_idle(HZ / 50); /* there is no event to wait for */
@@ -166,6 +167,7 @@ struct test_node *drbd_pair_node_create(struct kunit *test, int nr)
 	node->t = t;
 	node->seed = 100 + nr;
 	node->peer_seed = 100 + (nr ^ 1);
+	drbd_transport_set_rcvtimeo(t, DRBD_DATA_STREAM, TEST_LIMIT);
 	drbd_transport_clear_abort(t);
 	return node;
 }
@@ -304,6 +306,12 @@ void drbd_pair_close(struct test_node *node)
 	atomic_set(&node->closed, 0);
 }
 
+/* Send a reset. Closing the transport would send a FIN first. */
+void drbd_pair_reset(struct test_node *node, enum drbd_stream stream)
+{
+	tcp_abort(drbd_tcp(node->t)->stream[stream]->sock->sk, ECONNABORTED);
+}
+
 u8 drbd_pair_byte(u32 seed, u64 pos)
 {
 	return (u32)pos * 31 + ((u32)pos >> 8) * 7 + ((u32)(pos >> 16)) * 3 + seed;
@@ -369,6 +377,16 @@ int drbd_pair_expect(struct test_node *node, u64 pos, size_t len)
 void drbd_pair_exchange(struct test_node *a, struct test_node *b)
 {
 	struct kunit *test = a->test;
+	int i;
+
+	/* Whatever the listener had, a large buffer needs a scaled window. */
+	for (i = 0; i < DRBD_STREAMS; i++) {
+		struct drbd_tcp_sock *s = drbd_tcp(a->t)->stream[i];
+
+		if (s && s->accepted && a->t->conf.rcvbuf_size >= SZ_1M &&
+		    tcp_sk(s->sock->sk)->rx_opt.wscale_ok)
+			KUNIT_EXPECT_GT(test, (int)tcp_sk(s->sock->sk)->rx_opt.rcv_wscale, 0);
+	}
 
 	KUNIT_EXPECT_EQ(test, drbd_pair_send(a, DRBD_DATA_STREAM, 0, 72), 0);
 	KUNIT_EXPECT_EQ(test, drbd_pair_send(b, DRBD_DATA_STREAM, 0, 72), 0);

@@ -101,6 +101,7 @@ int drbd_pair_join(struct test_node *node);
 int drbd_pair_connect_fn(struct test_node *node);
 void drbd_pair_connect(struct test_node *a, struct test_node *b);
 void drbd_pair_close(struct test_node *node);
+void drbd_pair_reset(struct test_node *node, enum drbd_stream stream);
 
 u8 drbd_pair_byte(u32 seed, u64 pos);
 void drbd_pair_fill(u8 *buf, size_t len, u32 seed, u64 pos);

@@ -187,6 +187,7 @@ static void stream_recv_test(struct kunit *test)
 static void stream_short_test(struct kunit *test)
 {
 	struct test_node *a = drbd_pair_node(test, 0), *b = drbd_pair_node(test, 1);
+	unsigned long limit = jiffies + TEST_LIMIT;
 
 	KUNIT_EXPECT_EQ(test, drbd_pair_send(a, DRBD_DATA_STREAM, 0, 100), 0);
 	/* corked, so the last bytes come in one segment with the end */
@@ -202,23 +203,23 @@ static void stream_short_test(struct kunit *test)
 	/* not before the last bytes were delivered */
 	KUNIT_EXPECT_EQ(test, b->closed_at, 7);
 	/* a send finds out, sooner or later */
-	while (!drbd_pair_send(b, DRBD_DATA_STREAM, 0, 1))
+	while (!drbd_pair_send(b, DRBD_DATA_STREAM, 0, 1)) {
+		KUNIT_ASSERT_TRUE(test, time_before(jiffies, limit));
 		schedule_timeout_idle(1); /* the reset has to come back */
+	}
 	KUNIT_EXPECT_EQ(test, atomic_read(&b->closed), 1);
 }
 
-/* A reset: both streams are gone at once. */
+/* Both sockets are reset, with no FIN before. */
 static void stream_reset_test(struct kunit *test)
 {
 	struct test_node *a = drbd_pair_node(test, 0), *b = drbd_pair_node(test, 1);
 
-	sock_no_linger(drbd_tcp(a->t)->stream[DRBD_DATA_STREAM]->sock->sk);
-	sock_no_linger(drbd_tcp(a->t)->stream[DRBD_CONTROL_STREAM]->sock->sk);
-	drbd_pair_close(a);
+	drbd_pair_reset(a, DRBD_DATA_STREAM);
+	drbd_pair_reset(a, DRBD_CONTROL_STREAM);
 	test_wait(b, atomic_read(&b->closed) == 1);
-	KUNIT_EXPECT_LE(test, drbd_pair_expect(b, 0, 1), 0);
-	while (!drbd_pair_send(b, DRBD_CONTROL_STREAM, 0, 1))
-		schedule_timeout_idle(1); /* the reset has to come back */
+	KUNIT_EXPECT_EQ(test, drbd_pair_expect(b, 0, 1), -ECONNRESET);
+	KUNIT_EXPECT_LT(test, drbd_pair_send(b, DRBD_CONTROL_STREAM, 0, 1), 0);
 }
 
 static int flood_fn(struct test_node *node)
@@ -280,7 +281,6 @@ static void stream_truncated_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_pair_send(a, DRBD_DATA_STREAM, 0, 16), -EAGAIN);
 }
 
-/* The peer reads again; nothing is lost, even with signals. */
 static int signalled_fn(struct test_node *node)
 {
 	allow_signal(SIGTERM);
@@ -289,6 +289,7 @@ static int signalled_fn(struct test_node *node)
 	return flood_fn(node);
 }
 
+/* The peer reads again; nothing is lost, even with signals. */
 static void stream_patience_test(struct kunit *test)
 {
 	struct test_node *a = drbd_pair_node(test, 0), *b = drbd_pair_node(test, 1);
@@ -351,6 +352,7 @@ static int connect_only_fn(struct test_node *node)
 static void stream_start_test(struct kunit *test)
 {
 	struct test_node *a = drbd_pair_node(test, 0), *b = drbd_pair_node(test, 1);
+	unsigned long limit = jiffies + TEST_LIMIT;
 	struct drbd_transport_stats stats;
 
 	drbd_pair_close(a);
@@ -363,6 +365,7 @@ static void stream_start_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_pair_send(a, DRBD_CONTROL_STREAM, 0, 100), 0);
 	drbd_pair_close(a);
 	do {
+		KUNIT_ASSERT_TRUE(test, time_before(jiffies, limit));
 		schedule_timeout_idle(1); /* no callback before the start */
 		drbd_transport_stats(b->t, DRBD_CONTROL_STREAM, &stats);
 	} while (stats.unread_received < 101); /* the FIN counts as one */
@@ -451,7 +454,6 @@ static void stream_drop_test(struct kunit *test)
 	} while (stats.unacked_send != before);
 	KUNIT_ASSERT_GT(test, stats.unacked_send, PAGE_SIZE);
 	drbd_transport_close(a->t, 0);
-	drbd_transport_set_rcvtimeo(b->t, DRBD_DATA_STREAM, TEST_LIMIT);
 	do {
 		iov_iter_kvec(&to, ITER_DEST, &vec, 1, PAGE_SIZE);
 		n = drbd_transport_recv(b->t, &to, true);

@@ -117,6 +117,7 @@ static inline const struct drbd_twopc_msg *sent(struct bench *b, enum drbd_twopc
 	return NULL;
 }
 
+/* The result of the request, or 1000 if it is not done */
 static inline int result(struct bench *b)
 {
 	const struct drbd_twopc_action *done = act(b, DRBD_TWOPC_DONE);

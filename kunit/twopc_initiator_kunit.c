@@ -92,13 +92,18 @@ static void twopc_target_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, result(b), DRBD_SS_NEED_CONNECTION);
 	KUNIT_EXPECT_FALSE(test, drbd_twopc_connects(&b->tp, 2));
 
-	/* another one is just not asked */
+	/* for another node, it is retried */
 	start(b, &connect_2);
 	drbd_twopc_send_failed(&b->tp, &b->env, 1, &b->acts);
-	KUNIT_EXPECT_EQ(test, b->acts.n, 0);
 	packet(b, 2, DRBD_TWOPC_YES, 1);
 	handshake(b, 2, true);
-	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_COMMIT, 4));
+	KUNIT_ASSERT_NOT_NULL(test, sent(b, DRBD_TWOPC_ABORT, 4));
+
+	start(b, &connect_2);
+	packet(b, 0, DRBD_TWOPC_YES, 1);
+	packet(b, 2, DRBD_TWOPC_YES, 1);
+	handshake(b, 2, true);
+	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_COMMIT, 5));
 	KUNIT_EXPECT_LT(test, act_pos(b, DRBD_TWOPC_SEND), act_pos(b, DRBD_TWOPC_APPLY));
 	/* too late */
 	drbd_twopc_send_failed(&b->tp, &b->env, 4, &b->acts);
@@ -119,7 +124,7 @@ static void twopc_no_volumes_test(struct kunit *test)
 	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_COMMIT, 4));
 }
 
-/* A forced promotion counts as having data access. */
+/* A promotion goes by the data access at its start, the proposed state. */
 static void twopc_promote_data_test(struct kunit *test)
 {
 	const struct drbd_twopc_msg *commit;
@@ -136,7 +141,7 @@ static void twopc_promote_data_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, commit->flags & DRBD_TWOPC_PRI_INCAPABLE);
 }
 
-/* Later attempts wait longer, and none may meet the packets of an earlier one. */
+/* Later attempts drain for longer; without the packets, the next is delayed. */
 static void twopc_drain_limit_test(struct kunit *test)
 {
 	struct drbd_twopc_request req = connect_2;
@@ -273,7 +278,7 @@ static void twopc_declined_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, b->acts.n, 0);
 }
 
-/* A change applied before COMMIT can still fail, one applied after cannot. */
+/* A change that fails locally is aborted, unless COMMIT has been sent. */
 static void twopc_apply_fails_test(struct kunit *test)
 {
 	struct bench *b = test->priv;
@@ -512,7 +517,7 @@ static void twopc_resize_test(struct kunit *test)
 	yes(b, 2, 4, 0);
 	KUNIT_ASSERT_NOT_NULL(test, act(b, DRBD_TWOPC_SIZE));
 	KUNIT_EXPECT_EQ(test, b->tp.reply.primary_nodes, 6);
-	/* it can neither be interrupted nor yield */
+	/* it no longer yields */
 	prepare(b, 0, 0, NONE, NOV, 0x3, 0x1);
 	KUNIT_EXPECT_NOT_NULL(test, act(b, DRBD_TWOPC_DEFER));
 	drbd_twopc_size_done(&b->tp, &b->env, DRBD_SS_SUCCESS, 650, &b->acts);

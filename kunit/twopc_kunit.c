@@ -26,7 +26,7 @@ enum chart_what {
 	RESIZE,
 	CUT,		/* both ends notice at once */
 	HANG,		/* they notice after ping-timeout */
-	DIE,
+	DIE,		/* node 0 only; its result is not checked */
 };
 
 /* At @at ms, @what happens on @node, concerning @peer. */
@@ -184,7 +184,7 @@ static const struct chart charts[] = {
 		.log =
 		"0>1 T0 PREP ~7\n"
 		"0>2 T0 PREP ~7\n"
-		"2>0 T0 YES R6 P0 W0\n"		/* far node, no check */
+		"2>0 T0 YES R6 P0 W0\n"		/* not the target, no check */
 		"1>0 T0 YES R6 P0 W0\n"
 		"0>1 T0 COMMIT P0 R7\n"
 		"0>2 T0 COMMIT P0 R7\n",

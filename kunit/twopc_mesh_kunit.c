@@ -24,7 +24,7 @@
  * @connect: nodes may connect and disconnect
  * @refuse: some nodes refuse, or handshakes fail
  * @cuts: links break and come back
- * @hangs: links break without notice for longer than all timeouts
+ * @hangs: links break without notice for 20 to 40 s; twopc-timeout is 30 s
  */
 struct mesh {
 	const char *name;

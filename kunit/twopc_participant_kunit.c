@@ -78,8 +78,30 @@ static void twopc_lost_quorum_test(struct kunit *test)
 	b->env.effects_pending = false;
 	b->tid++;
 	prepare(b, 0, 0, NONE, NOV, 0, 0);
-	KUNIT_EXPECT_NULL(test, sent(b, DRBD_TWOPC_RETRY, 1));
-	KUNIT_EXPECT_NE(test, b->tp.state, DRBD_TWOPC_IDLE);
+	checked(b, DRBD_SS_SUCCESS);
+	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_YES, 1));
+	packet(b, 0, DRBD_TWOPC_ABORT, 0);
+
+	/* quorum is lost during the local check */
+	b->env.quorate = true;
+	b->tid++;
+	prepare(b, 0, 0, NONE, NOV, 0, 0);
+	b->env.quorate = false;
+	b->env.effects_pending = true;
+	checked(b, DRBD_SS_SUCCESS);
+	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_RETRY, 1));
+}
+
+/* A YES would report node 3 as reachable, although it was never asked. */
+static void twopc_forward_failed_test(struct kunit *test)
+{
+	struct bench *b = test->priv;
+
+	b->env.connected = 9;
+	prepare(b, 0, 0, NONE, NOV, 0x3, 0x1);
+	checked(b, DRBD_SS_SUCCESS);
+	drbd_twopc_send_failed(&b->tp, &b->env, 8, &b->acts);
+	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_RETRY, 1));
 }
 
 static void twopc_readers_test(struct kunit *test)
@@ -154,7 +176,7 @@ static void twopc_refuse_test(struct kunit *test)
 {
 	struct bench *b = test->priv;
 
-	/* a refusal is not forwarded */
+	/* a refused PREPARE is not forwarded */
 	b->env.connected = 0xd;
 	prepare(b, 0, 0, NONE, NOV, 0x3, 0x1);
 	checked(b, DRBD_SS_TWO_PRIMARIES);
@@ -385,7 +407,7 @@ static void twopc_demote_bitmap_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, act_pos(b, DRBD_TWOPC_APPLY), 1);
 }
 
-/* The target of a connect sends its handshake packets before any reply. */
+/* The target of a connect sends its handshake packets before YES or NO. */
 static void twopc_connect_target_test(struct kunit *test)
 {
 	struct drbd_twopc_handshake hs = { .complete = true };
@@ -482,8 +504,6 @@ static void twopc_lost_test(struct kunit *test)
 	checked(b, DRBD_SS_SUCCESS);
 	KUNIT_ASSERT_NOT_NULL(test, sent(b, DRBD_TWOPC_PREPARE, 0x18));
 	KUNIT_EXPECT_EQ(test, sent(b, DRBD_TWOPC_PREPARE, 0x18)->nodes_to_reach, ~0x1fULL);
-	drbd_twopc_send_failed(&b->tp, &b->env, 0x10, &b->acts);
-	KUNIT_EXPECT_EQ(test, b->acts.n, 0);
 	b->env.connected = 0x15;
 	drbd_twopc_lost(&b->tp, &b->env, 3, &b->acts);
 	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_RETRY, 1));
@@ -560,7 +580,7 @@ static void twopc_abort_all_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, b->acts.n, 1);
 }
 
-/* A late PREPARE gets the same reply and starts no transaction. */
+/* A late PREPARE gets YES after COMMIT and RETRY after ABORT, and no check. */
 static void twopc_late_test(struct kunit *test)
 {
 	struct bench *b = test->priv;
@@ -811,6 +831,7 @@ static struct kunit_case twopc_participant_cases[] = {
 	KUNIT_CASE_PARAM(twopc_bad_packet_test, bad_gen_params),
 	KUNIT_CASE(twopc_wait_for_verdict_test),
 	KUNIT_CASE(twopc_lost_quorum_test),
+	KUNIT_CASE(twopc_forward_failed_test),
 	KUNIT_CASE(twopc_readers_test),
 	KUNIT_CASE(twopc_transient_test),
 	KUNIT_CASE(twopc_refuse_test),

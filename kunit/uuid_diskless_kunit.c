@@ -291,9 +291,7 @@ static void diskless_unconfirmed_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, exposed.predecessors[0], P(B));
 	KUNIT_EXPECT_EQ(test, exposed.predecessors[1], A);
 	KUNIT_EXPECT_EQ(test, exposed.predecessors[2], 0);
-	/*
-	 * Writes of both are held, but only those of the last one confirm it.
-	 */
+	/* Writes of both are held, but only those of the last confirm it. */
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_hold(&exposed, false, 4));
 	KUNIT_EXPECT_TRUE(test, drbd_diskless_must_hold(&exposed, false, 5));
 	drbd_diskless_barrier_ack(&exposed, 1, 6, true);
@@ -304,10 +302,7 @@ static void diskless_unconfirmed_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, exposed.predecessors[0], P(C));
 	KUNIT_EXPECT_EQ(test, exposed.predecessors[1], 0);
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_hold(&exposed, false, 8));
-	/*
-	 * What was written before the last one may complete, but confirms
-	 * nothing.
-	 */
+	/* Earlier writes may complete, but confirm nothing. */
 	drbd_diskless_rotate_uuid(&f->ids, &f->env, &exposed, E, 11);
 	KUNIT_EXPECT_TRUE(test, drbd_diskless_must_hold(&exposed, false, 10));
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_release_held(&exposed, false, true));

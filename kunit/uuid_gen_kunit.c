@@ -165,7 +165,7 @@ static void uuid_new_generation_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, U);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[2].uuid, U);
 
-	/* The same on day 0. */
+	/* On day 0, the UUID is rotated even so. */
 	for (n = 0; n < DRBD_NODES; n++)
 		f->ids.slots[n].uuid = 0;
 	f->ids.history[0] = 0;
@@ -210,6 +210,39 @@ static void uuid_new_generation_test(struct kunit *test)
 						  (const u64[]){ 1, B }));
 }
 
+/* A lost sync target may have U, so it must find U among what it is sent. */
+static void uuid_unsent_slot_test(struct kunit *test)
+{
+	struct fixture *f = setup(test, 0, U);
+
+	f->ids.max_peers = 1;
+	add_peer(f, 1, DRBD_D_INCONSISTENT, DRBD_R_OFF);
+	f->ids.slots[1].uuid = T;
+	/* Node 2 was never seen and has no bitmap, so its slot is not sent. */
+	f->env.peer[2].configured = true;
+	f->env.peer[2].disk = DRBD_D_UNKNOWN;
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_rotate(&f->ids, &f->env, 0, 5, randoms));
+	KUNIT_EXPECT_EQ(test, f->ids.slots[2].uuid, U);
+	KUNIT_EXPECT_EQ(test, f->ids.history[0], U);
+}
+
+/* Only a peer that adopts the new UUID and confirms that is waited for. */
+static void uuid_unconfirmed_test(struct kunit *test)
+{
+	struct fixture *f = setup(test, 0, A);
+
+	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
+	add_peer(f, 2, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
+	f->env.peer[2].proto = 123;
+	drbd_uuid_mark_unconfirmed(&f->ids, &f->env, U);
+	KUNIT_EXPECT_EQ(test, f->ids.slots[1].confirmed, U);
+	KUNIT_EXPECT_EQ(test, f->ids.slots[2].confirmed, 0);
+	/* Another rotation keeps the last UUID that was confirmed. */
+	f->ids.current_uuid = B;
+	drbd_uuid_mark_unconfirmed(&f->ids, &f->env, A);
+	KUNIT_EXPECT_EQ(test, f->ids.slots[1].confirmed, U);
+}
+
 static void uuid_forced_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, 4);
@@ -218,8 +251,7 @@ static void uuid_forced_test(struct kunit *test)
 	add_peer(f, 1, DRBD_D_INCONSISTENT, DRBD_R_ESTABLISHED);
 	add_peer(f, 2, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
 	add_peer(f, 3, DRBD_D_INCONSISTENT, DRBD_R_OFF);
-	KUNIT_EXPECT_EQ(test, drbd_uuid_forced_mask(&f->env), 2);
-	KUNIT_EXPECT_TRUE(test, drbd_uuid_rotate(&f->ids, &f->env, 2, 5, randoms));
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_rotate(&f->ids, &f->env, 0, 5, randoms));
 	/* The current UUID was unset, so the peers get a fresh one. */
 	KUNIT_EXPECT_EQ(test, f->ids.slots[1].uuid, FRESH);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[2].uuid, 0);
@@ -404,8 +436,8 @@ static void uuid_forget_last_test(struct kunit *test)
 }
 
 /*
- * A UUID enters the history once, and only if it is neither current nor in a
- * slot. A former current UUID can always be found.
+ * The history has no duplicates and does not hold the current UUID. A UUID that
+ * leaves a slot is still found in another one or in the history.
  */
 static void uuid_random_test(struct kunit *test)
 {
@@ -456,6 +488,8 @@ static struct kunit_case uuid_gen_cases[] = {
 	KUNIT_CASE(uuid_rotate_indexes_test),
 	KUNIT_CASE_PARAM(uuid_day0_test, day0_gen_params),
 	KUNIT_CASE(uuid_new_generation_test),
+	KUNIT_CASE(uuid_unsent_slot_test),
+	KUNIT_CASE(uuid_unconfirmed_test),
 	KUNIT_CASE(uuid_forced_test),
 	KUNIT_CASE(uuid_admin_test),
 	KUNIT_CASE(uuid_start_target_test),

@@ -236,6 +236,7 @@ static void handshake_test(struct kunit *test)
 static void handshake_peer_disk_test(struct kunit *test)
 {
 	static const struct hs_row row = { "", "C=a", "C=a", .disk = { UTD, OUT } };
+	static const struct hs_row split = { "", XA, .disk = { UTD, OUT }, .peer_unstable = true };
 	static const struct {
 		enum drbd_node_role role;
 		enum drbd_disk own;
@@ -266,6 +267,10 @@ static void handshake_peer_disk_test(struct kunit *test)
 		KUNIT_EXPECT_EQ_MSG(test, r.repl, rows[i].repl, "row %d", i);
 		KUNIT_EXPECT_EQ_MSG(test, r.peer_disk, rows[i].result, "row %d", i);
 	}
+	/* A split brain that is put off needs no resync either. */
+	drbd_uuid_handshake(make_handshake(test, &split), &r);
+	KUNIT_EXPECT_EQ(test, r.repl, EST);
+	KUNIT_EXPECT_EQ(test, r.peer_disk, OUT);
 }
 
 /* An apparent split brain with a sync target is retried without a helper. */
@@ -290,12 +295,9 @@ static void handshake_attach_unused_test(struct kunit *test)
 	static const struct hs_row row = { "", "C=a H=c", "C=b B=c", .attach = true, .proto = 124,
 					   .own_disk = DRBD_D_NEGOTIATING };
 	struct drbd_handshake *h = make_handshake(test, &row);
-	struct drbd_uuids *ids = kunit_kmalloc(test, sizeof(*ids), GFP_KERNEL);
+	struct drbd_uuids *ids = (struct drbd_uuids *)h->c.ids;
 	struct drbd_handshake_result r;
 
-	KUNIT_ASSERT_NOT_NULL(test, ids);
-	*ids = *h->c.ids;
-	h->c.ids = ids;
 	h->c.connecting = false;
 	drbd_uuid_handshake(h, &r);
 	KUNIT_EXPECT_EQ(test, r.notices, SB_NOTICE);
@@ -346,12 +348,9 @@ static void handshake_fenced_unused_test(struct kunit *test)
 	static const struct hs_row row = { "", "C=a H=c", "C=c", .proto = 124,
 					   .disk = { DRBD_D_OUTDATED, DRBD_D_OUTDATED } };
 	struct drbd_handshake *h = make_handshake(test, &row);
-	struct drbd_uuids *ids = kunit_kmalloc(test, sizeof(*ids), GFP_KERNEL);
+	struct drbd_uuids *ids = (struct drbd_uuids *)h->c.ids;
 	struct drbd_handshake_result r;
 
-	KUNIT_ASSERT_NOT_NULL(test, ids);
-	*ids = *h->c.ids;
-	h->c.ids = ids;
 	h->c.connecting = true;
 	ids->slots[h->c.peer].confirmed = ids->history[0];
 	/* Without a crash, the disk may yet recover with that UUID. */

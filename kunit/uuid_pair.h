@@ -123,12 +123,7 @@ static inline u64 parse_node(struct drbd_uuids *ids, int self, int peer, const c
 	return resolved ?: ids->current_uuid;
 }
 
-/**
- * struct pair - two nodes that compare each other
- * @ids: their UUID sets
- * @view: what each knows of the other
- * @c: what each compares
- */
+/* Two nodes that compare each other; @view is what each knows of the other. */
 struct pair {
 	struct drbd_uuids ids[2];
 	struct drbd_peer_uuids view[2];

@@ -94,6 +94,9 @@ static void policy_zero_test(struct kunit *test)
 	sb.peer_quorate = true;
 	KUNIT_EXPECT_EQ(test, drbd_after_split_brain(&sb), row->verdict);
 	sb.quorate = false;
+	sb.peer_inconsistent = true;
+	KUNIT_EXPECT_EQ(test, drbd_after_split_brain(&sb), UNRESOLVED);
+	sb.peer_inconsistent = false;
 	KUNIT_EXPECT_EQ(test, drbd_after_split_brain(&sb), TARGET);
 	sb.proto = 113;
 	KUNIT_EXPECT_EQ(test, drbd_after_split_brain(&sb), TARGET);
@@ -151,7 +154,9 @@ static void policy_roles_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_after_split_brain(&sb), row->source);
 }
 
-/* For all policies, the peer reaches the opposite result. */
+/*
+ * For random policies and states, the verdict of the peer is the mirror image.
+ */
 static void policy_mirror_test(struct kunit *test)
 {
 	static const enum drbd_asb others[] = {
@@ -297,10 +302,11 @@ static const struct rr_row rrs[] = {
 	{ "retry-connect", DRBD_ASB_RETRY_CONNECT, TB, BY_PEER, DRBD_PRIMARY_RECONNECT, DEFAULT },
 	{ "violently", DRBD_ASB_VIOLENTLY, TB, BY_PEER, TB, DEFAULT },
 	{ "auto-discard", DRBD_ASB_AUTO_DISCARD, TB, CRASHED, SB, DEFAULT },
-	{ "auto-discard, other rule", DRBD_ASB_AUTO_DISCARD, TB, BY_PEER, TB, DEFAULT },
+	{ "auto-discard, other rule", DRBD_ASB_AUTO_DISCARD, TB, BY_PEER,
+		DRBD_PRIMARY_DISCONNECT, DEFAULT },
 	{ "auto-discard, full sync", DRBD_ASB_AUTO_DISCARD, DRBD_TARGET_SET_BITMAP, CRASHED,
-		DRBD_TARGET_SET_BITMAP, DEFAULT },
-	{ "auto-discard, attach", DRBD_ASB_AUTO_DISCARD, TB, CRASHED, TB,
+		DRBD_PRIMARY_DISCONNECT, DEFAULT },
+	{ "auto-discard, attach", DRBD_ASB_AUTO_DISCARD, TB, CRASHED, DRBD_PRIMARY_DISCONNECT,
 		{ .role = PRI, .peer_role = SEC, .disk = UTD, .peer_disk = UTD, .bits = true,
 		  .attach = true } },
 	{ "if both failed", 0, DRBD_TARGET_IF_BOTH_FAILED, DRBD_RULE_BOTH_OFF,

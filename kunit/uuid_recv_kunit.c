@@ -207,8 +207,10 @@ struct received_row {
 #define GOT_STABLE (STABLE | DRBD_UUID_FLAG_GOT_STABLE)
 #define RESYNC (STABLE | DRBD_UUID_FLAG_RESYNC)
 
-/* Disk and replication states by number: 9 is UpToDate, 5 Inconsistent, 8
- * Consistent; 10 is Established, 9 Off, 17 SyncTarget, 20 and 21 paused.
+/*
+ * Disk states by number: 0 Diskless, 5 Inconsistent, 6 Outdated, 8 Consistent,
+ * 9 UpToDate. Replication states: 9 Off, 10 Established, 16 SyncSource, 17
+ * SyncTarget, 21 PausedSyncT. UUID 4 is DRBD_UUID_JUST_CREATED.
  */
 static const struct received_row receiveds[] = {
 	{ "nothing", SEC, 9, A, SEC, 9, 10, A, STABLE, 0 },
@@ -412,9 +414,7 @@ static void recv_strong_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->ids.slots[5].uuid, T);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[7].uuid, T);
 	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, A);
-	/*
-	 * The empty history takes T; U is found in slot 4 and needs no entry.
-	 */
+	/* The empty history takes T; U is in slot 4 and needs no entry. */
 	KUNIT_EXPECT_EQ(test, f->ids.history[0], T);
 	KUNIT_EXPECT_EQ(test, f->ids.history[1], 0);
 	KUNIT_EXPECT_EQ(test, result.tell, BIT_ULL(1) | BIT_ULL(4) | BIT_ULL(6));
@@ -561,10 +561,7 @@ static void recv_while_target_test(struct kunit *test)
 	drbd_uuid_received_new_current(&f->ids, &f->env, B, ~0ULL, 9, FRESH, &result);
 	KUNIT_EXPECT_TRUE(test, result.views_only);
 	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, A);
-	/*
-	 * It is being attached, and the Primary does not count it as weak any
-	 * more.
-	 */
+	/* It is being attached, and no longer counts as weak. */
 	f->env.disk = DRBD_D_NEGOTIATING;
 	drbd_uuid_received_new_current(&f->ids, &f->env, B, ~1ULL, 9, FRESH, &result);
 	KUNIT_EXPECT_TRUE(test, result.views_only);
@@ -681,7 +678,7 @@ static u64 garbage_uuid(struct rnd_state *rnd)
 	return uuids[prandom_u32_state(rnd) % ARRAY_SIZE(uuids)];
 }
 
-/* Nothing that a peer sends is stored in the local UUIDs. */
+/* With nothing to confirm, receiving only sets DRBD_MDF_NODE_EXISTS in the local UUID set. */
 static void recv_garbage_test(struct kunit *test)
 {
 	struct drbd_uuids *before = kunit_kzalloc(test, sizeof(*before), GFP_KERNEL);
@@ -733,7 +730,7 @@ static void recv_garbage_test(struct kunit *test)
 			KUNIT_ASSERT_MEMEQ(test, &f->ids.slots[n], &before->slots[n],
 					   sizeof(before->slots[n]));
 		}
-		/* DROP excludes the other actions */
+		/* DROP excludes the other actions, except ABORT_WEAK. */
 		if (todo & DRBD_RECV_DROP)
 			KUNIT_ASSERT_EQ(test, todo & ~(DRBD_RECV_DROP | DRBD_RECV_ABORT_WEAK), 0);
 	}

@@ -221,7 +221,7 @@ static void uuid_packet_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->out.flags, 0x0300000000001020ULL);
 	KUNIT_EXPECT_EQ(test, f->out.node_mask, 0);
 
-	/* Only a client is told of a UUID that was reverted. */
+	/* Only an intentionally diskless peer is told of a reverted UUID. */
 	f->ids.abandoned = A;
 	drbd_uuid_build_packet(&f->ids, &f->env, 2, 0, 0, &f->out);
 	KUNIT_EXPECT_FALSE(test, drbd_peer_has_uuid(&f->out, A));
@@ -288,7 +288,7 @@ static void either_attaches_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_uuid_either_attaches(comes, good, good));
 }
 
-/* Of two equal nodes with bits for each other, only one claims more. */
+/* Node 2 has bits. It claims against node 3, but may defer to node 1. */
 static void claims_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 2, P(A));

@@ -60,7 +60,7 @@ static void wire_compat_number_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_wire_number_for(&link, row->number), row->sent);
 }
 
-/* For each version, the translated packet is valid in that version. */
+/* With all features, the translated packet is valid in each of @versions. */
 static void wire_compat_permitted_test(struct kunit *test)
 {
 	static const u32 versions[] = { 89, 95, 101, 118, 121, 122, 124 };
@@ -77,10 +77,15 @@ static void wire_compat_permitted_test(struct kunit *test)
 			 * P_RS_CANCEL needs protocol 96, and from 110 on state
 			 * changes use the two-phase commit.
 			 */
-			if ((numbers[j].number == 0x4a && link.version < 96) ||
-			    (numbers[j].number / 2 == 0x15 && link.version > 101))
+			number = numbers[j].number;
+			if (link.version < 96 &&
+			    number == DRBD_P_RS_CANCEL_AHEAD)
 				continue;
-			number = drbd_wire_number_for(&link, numbers[j].number);
+			if (link.version > 101 &&
+			    (number == DRBD_P_CONN_ST_CHG_REQ ||
+			     number == DRBD_P_CONN_ST_CHG_REPLY))
+				continue;
+			number = drbd_wire_number_for(&link, number);
 			KUNIT_EXPECT_EQ_MSG(test,
 					    drbd_wire_check_supported(&link,
 								      drbd_wire_packet(number),

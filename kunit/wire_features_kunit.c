@@ -155,7 +155,7 @@ static void wire_features_version_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_wire_version_valid(row->version), row->valid);
 }
 
-/* Both ends reach the same result, apart from the node id checks. */
+/* Both ends reach the same result, except for DRBD_WIRE_PEER_9_TOO_OLD. */
 static void wire_features_symmetry_test(struct kunit *test)
 {
 	struct drbd_wire_agreement here, there;

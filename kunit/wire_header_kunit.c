@@ -92,7 +92,7 @@ static const struct decode_row decodes[] = {
 	  { H100, 0x13, -1, 0 } },
 	{ "padding on C", B100(0xff, 0xff, 0, 0x13, 0, 0, 0, 0, 9), 124, C, -EPROTO, {},
 	  "pad", 9 },
-	/* nodes with protocol_version_min of at least 100 */
+	/* nodes that offer no version below 100 */
 	{ "features, h100", B100(0xff, 0xff, 0xff, 0xfe, 0, 0, 0, 0x48, 0), 0, D, 16,
 	  { H100, 0xfffe, -1, 72 } },
 	{ "features, h80", B80(0xff, 0xfe, 0, 0x48), 0, D, 8, { H80, 0xfffe, 0, 72 } },

@@ -464,7 +464,7 @@ static void wire_packets_value_test(struct kunit *test)
 	const struct drbd_wire_packet *packet = drbd_wire_packet(row->number);
 	struct drbd_wire_error err = { "", "", 0 };
 	union drbd_wire_body *body;
-	u8 *buf, *out;
+	u8 *buf;
 	u32 len;
 	int rv;
 
@@ -473,9 +473,7 @@ static void wire_packets_value_test(struct kunit *test)
 	KUNIT_ASSERT_NOT_NULL(test, buf);
 	len = unhex(row->bytes, buf);
 	body = kunit_kzalloc(test, sizeof(*body), GFP_KERNEL);
-	out = kunit_kzalloc(test, DRBD_WIRE_MAX_FIXED, GFP_KERNEL);
 	KUNIT_ASSERT_NOT_NULL(test, body);
-	KUNIT_ASSERT_NOT_NULL(test, out);
 	KUNIT_ASSERT_EQ(test, drbd_wire_fixed_size(&row->link, packet), len);
 
 	rv = drbd_wire_decode(&row->link, packet, buf, len, body, &err);
@@ -579,7 +577,7 @@ static const struct rule rules[] = {
 	{ "flush_sequence", 1, 0 },
 	{ "enable", 1, 2 },
 	{ "encoding", 2, 1 },
-	/* These differ between packets, see above. */
+	/* These differ between packets; values[] has their invalid cases. */
 	{ "protocol", 3, 3 },
 	{ "dp_flags", DRBD_DP_DISCARD | DRBD_DP_ZEROES, DRBD_DP_DISCARD | DRBD_DP_ZEROES },
 };

@@ -163,7 +163,7 @@ static void wire_table_catalogue_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_wire_fixed_size(&link, packet), row->len_last);
 }
 
-/* As received: stream, volume and length have to be right. */
+/* The stream, volume and length of each packet that has no tail */
 static void wire_table_accept_test(struct kunit *test)
 {
 	const struct catalogue_row *row = test->param_value;
@@ -328,7 +328,7 @@ static const struct length_row lengths[] = {
 	{ "features, long", DRBD_P_CONNECTION_FEATURES, { 0 }, H80, 80, "length" },
 	{ "features, again", DRBD_P_CONNECTION_FEATURES, V9, H100, 72, "version" },
 	{ "settings without features", DRBD_P_PROTOCOL, { 0 }, H80, 25, "version" },
-	/* DRBD 9.3.3 sends this to 8.4 */
+	/* without its feature */
 	{ "replication, 8.4", DRBD_P_ENABLE_REPLICATION, { 101, 0x00f }, H100, 4, "feature" },
 };
 

@@ -546,3 +546,27 @@ def test_84_mode_by_drbd2(cluster):
     one.do("resource-down")
     one.ask(end=True)
     assert node.sh(f"{meta} get-gi").startswith("1D0D0D0D0D0D0D00:2D0D0D0D0D0D0D00:")
+
+
+def test_disks_without_a_peer(cluster):
+    """As after a `down` that failed half way: /proc/drbd shows the disks, and the next peer gets the strictest fencing."""
+    node, = cluster(1, engine="9v1", disks=DISKS, capture=False)
+    node.load_engine("9v1")
+    node.sh(ENVIRONMENT + "drbdmeta --force 0 v08 /dev/vda internal create-md && "
+            "drbdmeta --force 1 v08 /dev/vdb internal create-md && s new-resource r0 && "
+            "s new-minor r0 0 0 && s new-minor r0 1 1 && s attach 0 /dev/vda /dev/vda internal && "
+            "s attach 1 /dev/vdb /dev/vdb internal --fencing=resource-only")
+    one = Ynl(node, {})
+
+    def fencing():
+        found, = one.ask(dump="connection-get")["items"]
+        return found["connection"]["net-conf"]["fencing"]
+
+    before = fencing()
+    one.ask(do="connection-del", attrs={"context": {"resource-name": "r0", "peer-node-id": 1}})
+    assert not one.ask(dump="connection-get")["items"]
+    assert node.sh("cat /proc/drbd").count("cs:StandAlone ro:Secondary/Unknown ds:Inconsistent/DUnknown") == 2
+    node.sh(f"{SETUP} resume-io 0")
+    assert fencing() == before == "resource"
+    one.ask(end=True)
+    node.sh(f"{SETUP} down r0")

@@ -376,10 +376,11 @@ def test_primary_without_disk(cluster):
 
 def write_and_die(lab, resource):
     """The Primary dies while it writes, and node 2 has got more of it than node 1."""
+    before = int(lab[2].sh("cat /sys/block/loop0/stat").split()[4])     # the machine may have served other scenarios
     for offset in range(0, 4000, 500):
         lab[0].spawn(f"while :; do dd if=/dev/urandom of={resource.device} bs=4k count=500 seek={offset} "
                      "oflag=direct conv=notrunc status=none; done")
-    lab[2].wait_until("read -r _ _ _ _ writes _ < /sys/block/loop0/stat; [ $writes -gt 500 ]")
+    lab[2].wait_until(f"read -r _ _ _ _ writes _ < /sys/block/loop0/stat; [ $writes -gt {before + 500} ]")
     lab.cut(0, 1)
     # What was on its way may still have got to node 1. This one has not.
     lab[0].spawn(f"dd if=/dev/urandom of={resource.device} bs=4k count=1 seek=4050 oflag=direct conv=notrunc")

@@ -47,6 +47,23 @@ def test_address_comes_later(cluster):
     node.sh("drbdsetup down all; ip address del 10.99.0.1/32 dev lo")
 
 
+def test_blackhole_route(cluster):
+    """A blackhole route to the peer is not taken for a missing local address: the node keeps listening and trying."""
+    node, = cluster(1, engine="9", disks=DISKS)
+    options = "--connect-int=1 --ping-timeout=100 --socket-check-timeout=10"
+    node.sh("set -e; modprobe drbd; drbdsetup new-resource r0 0; drbdsetup new-resource r1 1; "
+            "ip address add 10.99.0.1/32 dev lo; ip route add blackhole 10.99.0.2/32")
+    connect(node, "r0", 1, "10.99.0.1:7100", "10.99.0.2:7101", options)
+    node.wait_until("dmesg | grep -e 'connect failed, err = -22' -e 'Configured local address not found'")
+    log, listeners = node.sh("dmesg"), node.sh("ss -Hltn")
+    node.sh("ip route del blackhole 10.99.0.2/32 && ip address add 10.99.0.2/32 dev lo")
+    connect(node, "r1", 0, "10.99.0.2:7101", "10.99.0.1:7100", options)
+    wait_connected(node, "r0")
+    node.sh("drbdsetup down all; ip address del 10.99.0.1/32 dev lo; ip address del 10.99.0.2/32 dev lo")
+    assert "Configured local address not found" not in log
+    assert "10.99.0.1:7100" in listeners
+
+
 def test_socket_check_timeout(cluster):
     """A pair that has its sockets is still Connecting when a later pair with a shorter check is done."""
     node, = cluster(1, engine="9", disks=DISKS)

@@ -2,10 +2,12 @@
 /*
  * Attaching and detaching a backing device
  *
+ * A detach only changes the state; the disk is released by a work item, because
+ * I/O on it may take arbitrarily long to drain.
+ *
  * An attach reads and checks the metadata while the device is still Diskless,
  * loads bitmap and activity log while it is Attaching, and only then involves
- * the peers. A detach only changes the state; the disk is released by a work
- * item, because I/O on it may take arbitrarily long to drain.
+ * the peers.
  */
 
 #include <linux/blkdev.h>
@@ -332,7 +334,7 @@ static void drbd_attach_advance_dagtag(struct drbd_device *dev)
 		conn->out.want_dagtag |= !!(peers & drbd_node_mask(i));
 }
 
-/* Note which peers were already lost before we restarted as Primary. */
+/* Note without which peers the device was in use before our restart. */
 static void drbd_attach_note_degraded(struct drbd_device *dev)
 {
 	struct drbd_resource *res = dev->res;
@@ -390,13 +392,20 @@ static void drbd_attach_install_backing(struct drbd_attach_ctx *a)
 		drbd_quorum_may_restore(dev->sb.flags & DRBD_MDF_HAVE_QUORUM,
 					dev->sb.flags & DRBD_MDF_WAS_UP_TO_DATE,
 					dev->sb.members, dev->res->node_id);
-	/* If the device was in use, only the disk was lost, not the node. */
+	/*
+	 * The flag is also left on a disk that a running Primary has lost. So
+	 * ignore it if this device has had data since it was created (exposed),
+	 * or belongs to a Primary that waits for data or for a new UUID.
+	 */
 	if (dev->sb.flags & DRBD_MDF_CRASHED_PRIMARY &&
 	    !(st->s.old.role == DRBD_ROLE_PRIMARY && st->s.old.susp_nod) &&
 	    !dev->uuids.exposed && !sd->old.want_new_uuid) {
 		sd->old.crashed_primary = true;
 		dev->crash_owed = ~0ULL;
-		/* The crash causes a resync, with a survivor as source. */
+		/*
+		 * The crash alone causes a resync. Bits in dev->synced would
+		 * make us its source, even if the peer has stayed up.
+		 */
 		dev->synced = 0;
 	}
 	if (dev->sb.flags & DRBD_MDF_PRIMARY_LOST_QUORUM &&
@@ -716,6 +725,14 @@ static enum drbd_disk drbd_get_disk_state(struct drbd_device *dev)
 	return drbd_get_disk_and_backing(dev, NULL);
 }
 
+static bool drbd_detach_done(struct drbd_device *dev)
+{
+	if (drbd_get_disk_state(dev) == DRBD_D_DETACHING)
+		return false;
+	guard(spinlock_irq)(&dev->res->st.lock);
+	return !dev->backing && !dev->releasing;
+}
+
 static bool drbd_disk_is_transient(struct drbd_device *dev)
 {
 	enum drbd_disk disk = drbd_get_disk_state(dev);
@@ -785,9 +802,9 @@ static bool drbd_disk_is_detaching(struct drbd_device *dev)
 }
 
 /*
- * Must run in the requesting process, which the paths are relative to. With
- * @discard_my_data the disk loses a split brain with a connected peer. Returns
+ * Must run in the requesting process, which the paths are relative to. Returns
  * an &enum drbd_ret or &enum drbd_rv.
+ * With @discard_my_data the disk loses a split brain with a connected peer.
  */
 int drbd_attach(struct drbd_cmd *cmd, const struct drbd_disk_conf *conf,
 		bool discard_my_data)
@@ -803,7 +820,7 @@ int drbd_attach(struct drbd_cmd *cmd, const struct drbd_disk_conf *conf,
 	/* Let a detach finish, unless it hangs with its disk. */
 	if (drbd_disk_is_detaching(a->dev) &&
 	    wait_event_interruptible_timeout(a->dev->res->st.wait,
-					     !READ_ONCE(a->dev->backing),
+					     drbd_detach_done(a->dev),
 					     5 * HZ) > 0)
 		flush_work(&a->dev->release_work);
 	/* A failure is reported later; other errors take priority. */
@@ -878,14 +895,6 @@ static void drbd_detach_modify(struct drbd_resource *res,
 		res->st.s.dev[d].new.disk = DRBD_D_DETACHING;
 }
 
-static bool drbd_detach_done(struct drbd_device *dev)
-{
-	if (drbd_get_disk_state(dev) == DRBD_D_DETACHING)
-		return false;
-	guard(spinlock_irq)(&dev->res->st.lock);
-	return !dev->backing && !dev->releasing;
-}
-
 static int drbd_detach_forced(struct drbd_device *dev, struct drbd_cmd *cmd)
 {
 	int rv = DRBD_SS_SUCCESS;
@@ -930,17 +939,16 @@ static bool drbd_detach_leaves_targets_only(struct drbd_device *dev)
 }
 
 /*
- * A new current UUID must reach the peers before the detach. Otherwise this
- * disk could be the only one with the newest generation, yet be Outdated.
+ * Like drbd_change_cluster(), for a change after which the disk of @dev is no
+ * longer UpToDate. A new current UUID must reach the peers first. Otherwise
+ * this disk could be the only one with the newest generation.
  */
-static enum drbd_rv drbd_detach_change(struct drbd_device *dev,
-				       struct drbd_local_change *own)
+enum drbd_rv drbd_change_after_uuids(struct drbd_device *dev,
+				     struct drbd_local_change *own)
 {
 	struct drbd_resource *res = dev->res;
 	enum drbd_rv rv = DRBD_SS_INTERRUPTED;
 
-	if (drbd_detach_leaves_targets_only(dev))
-		return DRBD_SS_NO_UP_TO_DATE_DISK;
 	scoped_guard(spinlock_irq, &res->st.lock)
 		drbd_device_suspend(dev);
 	if (!mutex_lock_interruptible(&dev->generation)) {
@@ -979,7 +987,10 @@ int drbd_detach(struct drbd_device *dev, const struct drbd_detach_parms *parms,
 	if (down_interruptible(&res->change))
 		return DRBD_ERR_INTR;
 	dev->conf.intentional_diskless |= parms->intentional_diskless;
-	rv = drbd_detach_change(dev, &own);
+	if (drbd_detach_leaves_targets_only(dev))
+		rv = DRBD_SS_NO_UP_TO_DATE_DISK;
+	else
+		rv = drbd_change_after_uuids(dev, &own);
 	up(&res->change);
 	if (rv == DRBD_SS_IS_DISKLESS)
 		rv = DRBD_SS_NOTHING_TO_DO;

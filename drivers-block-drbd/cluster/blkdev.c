@@ -3,7 +3,8 @@
  * Block device operations: open and release
  *
  * An open may promote the node and the last close may demote it, so both are
- * serialized by res->open and coordinated with two-phase commits.
+ * serialized by res->open.
+ * They are also coordinated with two-phase commits.
  */
 
 #include <linux/blkdev.h>

@@ -84,8 +84,9 @@ extern const struct drbd_states_ops drbd_resource_state_ops;
 
 /*
  * A state change initiated by this node. modify() sets the new state under the
- * state lock. It is called for each attempt and, if the change takes a
- * two-phase commit, once more with @apply set to commit it.
+ * state lock, and may be called more than once.
+ * If the change takes a two-phase commit, the call that commits it has @apply
+ * set.
  */
 struct drbd_local_change {
 	void (*modify)(struct drbd_resource *res, struct drbd_local_change *own,
@@ -96,12 +97,12 @@ struct drbd_local_change {
 	unsigned int flags;			/* DRBD_CHG_* */
 	bool resume;	/* empty, by a Primary that has regained data access */
 	bool empty;	/* only determines the reachable nodes */
-	bool no_retry;	/* the caller handles retries */
+	bool no_retry;	/* only wait for other transactions; no backoff */
 
 	/* output */
 	struct drbd_state_reason why;
 	int refused_by;		/* node id, or DRBD_NO_NODE */
-	unsigned int ms;	/* with @no_retry: maximum backoff */
+	unsigned int ms;	/* with @no_retry: backoff before a retry */
 
 	/* private to twopc.c */
 	struct drbd_twopc_request req;
@@ -172,6 +173,8 @@ int drbd_set_disk_state(struct drbd_device *dev, enum drbd_disk disk,
 			struct drbd_cmd *cmd);
 int drbd_attach(struct drbd_cmd *cmd, const struct drbd_disk_conf *conf,
 		bool discard_my_data);
+enum drbd_rv drbd_change_after_uuids(struct drbd_device *dev,
+				     struct drbd_local_change *own);
 int drbd_detach(struct drbd_device *dev, const struct drbd_detach_parms *parms,
 		struct drbd_cmd *cmd);
 void drbd_volume_release_disk(struct work_struct *work);
@@ -229,7 +232,7 @@ int drbd_conn_disconnect(struct drbd_connection *conn, bool force,
 			 const char *cause, struct drbd_cmd *cmd);
 int drbd_down_disconnect_all(struct drbd_cmd *cmd, struct drbd_resource *res);
 
-/* The handshake from Connecting to Connected, and later UUID comparisons */
+/* The handshake from Connecting to Connected */
 
 /* handshake.c */
 void drbd_handshake_reset(struct drbd_connection *conn);
@@ -267,6 +270,7 @@ int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag);
 
 /* uuid.c */
 bool drbd_uuid_revise_claim(struct drbd_peer_device *pd);
+void drbd_doubt_absent_nodes(struct drbd_peer_device *pd);
 bool drbd_peer_primary_overtaken(struct drbd_peer_device *pd);
 void drbd_handshake_applied(struct drbd_resource *res);
 bool drbd_peer_uuids_expected(struct drbd_connection *conn, bool *connecting);

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * UUID comparison and split-brain policies: which node has the newer data
+ * Which of two nodes has the newer data
  *
  * Both nodes evaluate this independently, from their own UUIDs and the peer's,
- * and do not exchange the result. The results must mirror each other. That
- * holds as long as the rules come in pairs, in a fixed order, and only use what
- * both nodes know; e.g. slots that are not sent must not be looked at.
+ * and do not exchange the result. So that the results mirror each other, the
+ * rules come in pairs, in a fixed order, and only use what both nodes know;
+ * e.g. slots that are not sent must not be looked at. If each node has the
+ * other's current UUID as a bitmap UUID, both want to be target, and neither
+ * disk is overwritten.
  */
 
 #include <linux/minmax.h>
@@ -213,7 +215,10 @@ static bool uuid_compare_lost_quorum(const struct drbd_uuid_compare_input *c,
 			   DRBD_RULE_LOST_QUORUM);
 }
 
-/* One of the two nodes stayed up and has lost nothing. */
+/*
+ * A node that stayed up has lost nothing, and is the source for a crashed one.
+ * DRBD 9.3 logs this as "lost-quorum" from protocol 120 on.
+ */
 static bool uuid_compare_reconnect(const struct drbd_uuid_compare_input *c,
 				   u64 own, u64 theirs,
 				   struct drbd_uuid_decision *d)
@@ -303,7 +308,7 @@ static int uuid_find_own_slot(const struct drbd_uuid_compare_input *c, u64 uuid)
 	return DRBD_NO_NODE;
 }
 
-/* A UUID only enters the history when it leaves the slots, so look at both. */
+/* A UUID that is in a slot need not be in the history, so look at both. */
 static bool uuid_common_ancestor(const struct drbd_uuid_compare_input *c)
 {
 	int unalloc, i;
@@ -372,7 +377,7 @@ static bool uuid_compare_bitmaps(const struct drbd_uuid_compare_input *c,
 
 /*
  * Has this disk begun a resync, but never finished one or rotated its UUID? Its
- * UUID may then be known to that source only; see drbd_uuid_start_target().
+ * UUID, adopted from the source, may then be known to that source only.
  */
 static bool uuid_in_first_resync(u64 flags, u64 uuid, u64 bitmap_uuid,
 				 const u64 *history)
@@ -485,8 +490,10 @@ void drbd_uuid_compare(const struct drbd_uuid_compare_input *c,
 }
 
 /*
- * No slot may be left with @uuid or one of the abandoned generations. The peer
- * may have got one of these without confirming it; we would seem to be newer.
+ * Go back to generation @uuid. Clear the slots that hold it or one of the
+ * later, abandoned generations: those that the peer does not know, and its
+ * current one, which it may have got without confirming it. Otherwise we would
+ * still seem to be newer.
  */
 static void uuid_revert(struct drbd_uuids *ids,
 			const struct drbd_peer_uuids *view, u64 uuid)
@@ -542,16 +549,14 @@ void drbd_uuid_compare_fix(struct drbd_uuids *ids, struct drbd_peer_uuids *view,
  *
  * Two disks of the same generation can differ: one may be Inconsistent, or a
  * lost Primary may not have sent the peer acks for its last writes. And the
- * rules about crashes are heuristics, which disk states outweigh.
- *
- * As in the comparison, both nodes decide on what they exchanged, not on what
- * one of them has learned since.
+ * IF_BOTH_FAILED strategies are heuristics, which disk states outweigh.
  */
 
 /*
  * The end of a resync was missed, but no bits are set. A peer before protocol
- * 124 would repeat the resync anyway. As its source, retry the handshake
- * instead; a Primary refuses to become its target.
+ * 124 would repeat the resync anyway. The source retries instead. No @d->fix is
+ * needed: without bits, whoever sets DRBD_MISSED_SOURCE has already dropped the
+ * stale bitmap UUID. A Primary refuses to become the target.
  */
 void drbd_uuid_missed_without_bits(const struct drbd_uuid_compare_input *c,
 				   enum drbd_node_role role,
@@ -578,8 +583,9 @@ enum drbd_disk drbd_uuid_negotiated_disk(enum drbd_disk disk, u64 flags)
 }
 
 /*
- * A peer that is a sync target reports its source's UUID; its bitmap UUID for
- * this node identifies the data that it really has.
+ * Become the source, and choose the bitmap. A peer that is a sync target
+ * reports its source's UUID; its bitmap UUID for this node identifies the data
+ * that it really has.
  */
 static void uuid_prefer_source(const struct drbd_uuid_compare_input *c,
 			       struct drbd_uuid_decision *d)
@@ -605,6 +611,7 @@ static void uuid_prefer_source(const struct drbd_uuid_compare_input *c,
 		d->strategy = DRBD_SOURCE_COPY_BITMAP;
 }
 
+/* The mirror image of uuid_prefer_source() */
 static void uuid_prefer_target(const struct drbd_uuid_compare_input *c,
 			       struct drbd_uuid_decision *d)
 {
@@ -632,6 +639,10 @@ static void uuid_prefer_target(const struct drbd_uuid_compare_input *c,
 /*
  * Let the better disk be the source where the UUIDs are inconclusive. @own and
  * @peer are the states as exchanged, after drbd_uuid_negotiated_disk().
+ *
+ * Existing peers do not override DRBD_RULE_CRASHED_PRIMARY, so neither can we.
+ * Where that rule would apply, the sender has to replace CRASHED_PRIMARY by
+ * PRIMARY_LOST_QUORUM if its disk was not UpToDate.
  */
 void drbd_uuid_disk_override(const struct drbd_uuid_compare_input *c,
 			     enum drbd_disk own, enum drbd_disk peer,
@@ -664,7 +675,11 @@ void drbd_uuid_disk_override(const struct drbd_uuid_compare_input *c,
 		uuid_prefer_target(c, d);
 }
 
-/* Which node received more of the lost Primary's writes? */
+/*
+ * Which node received more of the lost Primary's writes? A node only reports a
+ * Primary whose writes it has seen, so if both name the same one, both know
+ * the offset.
+ */
 static void reconcile_direction(const struct drbd_uuid_compare_input *c,
 				const struct drbd_lost_primary *lost,
 				struct drbd_uuid_decision *d)
@@ -717,9 +732,7 @@ void drbd_uuid_reconcile(const struct drbd_uuid_compare_input *c,
  * Split-brain recovery policies, discard-my-data and rr-conflict
  *
  * Resolving a split brain discards one node's writes, and both nodes must agree
- * on whose. The policies are checked to be equal or mirrored on connect, and
- * only use what both nodes know. Ties are broken by resolve_conflicts, which is
- * set on exactly one end of the connection.
+ * on whose. The policies are checked to be equal or mirrored on connect.
  */
 
 static enum drbd_asb_verdict asb_source_if(bool source)
@@ -818,8 +831,8 @@ enum drbd_asb_verdict drbd_after_split_brain(const struct drbd_split_brain *sb)
 	enum drbd_asb_verdict verdict;
 
 	if (sb->quorum && sb->proto >= 113 && sb->quorate != sb->peer_quorate)
-		return asb_source_if(sb->quorate);
-	if (!primaries)
+		verdict = asb_source_if(sb->quorate);
+	else if (!primaries)
 		verdict = asb_recover_0pri(sb);
 	else if (primaries == 1)
 		verdict = asb_recover_1pri(sb);
@@ -829,8 +842,8 @@ enum drbd_asb_verdict drbd_after_split_brain(const struct drbd_split_brain *sb)
 	    sb->inconsistent == sb->peer_inconsistent)
 		return verdict;
 	/*
-	 * If the resync that resolves a split brain is interrupted, a policy
-	 * may decide the other way next time. That would leave no usable disk.
+	 * If the resync that resolves a split brain is interrupted, the next
+	 * verdict may be the opposite. That would leave no usable disk.
 	 */
 	if (verdict == DRBD_ASB_SOURCE)
 		return sb->inconsistent ? DRBD_ASB_UNRESOLVED : verdict;
@@ -936,8 +949,9 @@ static bool primary_loses_data(enum drbd_strategy strategy,
 
 /*
  * Apply rr-conflict if a Primary would become sync target. @call_helper asks
- * for pri-lost. The peer is not informed, so with auto-discard it must reverse
- * the direction by the same rule.
+ * for pri-lost. auto-discard only gives up the last writes of a crashed
+ * Primary. The peer is not informed, so it must reverse the direction by the
+ * same rule.
  */
 enum drbd_strategy drbd_rr_conflict(enum drbd_strategy strategy,
 				    enum drbd_rule rule,
@@ -963,7 +977,7 @@ enum drbd_strategy drbd_rr_conflict(enum drbd_strategy strategy,
 	case DRBD_ASB_AUTO_DISCARD:
 		if (may_discard && strategy == DRBD_TARGET_USE_BITMAP)
 			return DRBD_SOURCE_USE_BITMAP;
-		return strategy;
+		return DRBD_PRIMARY_DISCONNECT;
 	case DRBD_ASB_RETRY_CONNECT:
 		return DRBD_PRIMARY_RECONNECT;
 	case DRBD_ASB_CALL_HELPER:

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* UUID comparison and split-brain policies */
+/* Which of two nodes has the newer data */
 #ifndef DRBD_COMPARE_RULES_H
 #define DRBD_COMPARE_RULES_H
 
@@ -32,7 +32,7 @@ struct drbd_uuid_compare_input {
 	u64 self;				/* see drbd_uuid_to_send() */
 	u64 flags;				/* as they would be sent now */
 	struct drbd_uuids_sent comm;		/* as last sent to the peer */
-	enum drbd_missed_end missed;
+	enum drbd_missed_end missed;		/* not for 8.4 peers */
 };
 
 void drbd_uuid_compare(const struct drbd_uuid_compare_input *c,

@@ -80,7 +80,7 @@ static void drbd_net_options_change_algs(struct drbd_connection *conn)
 
 	mutex_lock(&conn->res->conf);
 	err = drbd_crypto_alloc(conn);
-	/* The peer adopts it without a reply. */
+	/* The peer adopts our verify-alg from P_SYNC_PARAM without a reply. */
 	strscpy(conn->algs.theirs, conn->conf.verify_alg);
 	mutex_unlock(&conn->res->conf);
 	drbd_for_each_peer_device(conn, pd)
@@ -267,7 +267,6 @@ int drbd_got_protocol_update(struct drbd_connection *conn,
 /*
  * CPU affinity of a resource's threads (cpu-mask)
  *
- * This covers the state worker, and the sender and receiver of each connection.
  * Workqueues are shared by all resources and have their own cpumask in sysfs.
  */
 

@@ -22,7 +22,7 @@
 #include "cluster.h"
 #include "handshake_rules.h"
 
-/* Always a hard change: if it were refused, the receiver would be gone. */
+/* A hard change, as the receiver cannot go on if it is refused. */
 static enum drbd_rv drbd_conn_set_cstate(struct drbd_connection *conn,
 					 enum drbd_cstate cstate)
 {
@@ -50,7 +50,10 @@ static int drbd_conn_start_handshake(struct drbd_connection *conn)
 	mutex_lock(&conn->res->conf);
 	drbd_outgoing_up(conn);
 	drbd_incoming_up(conn);
-	/* Connects are serialized, and all others may come before this one. */
+	/*
+	 * The cluster runs one connect transaction at a time, and those of all
+	 * other pairs of nodes may come before this one.
+	 */
 	peers = READ_ONCE(conn->res->st.s.nconn);
 	drbd_set_recv_timeout(conn, 10 * max(1U, peers * peers / 4));
 	drbd_handshake_reset(conn);
@@ -89,7 +92,10 @@ void drbd_run_handshake_helpers(struct drbd_peer_device *pd,
 		drbd_helper(res, pd->dev, conn, "pri-lost-after-sb");
 	if (notices & DRBD_HS_PRI_LOST)
 		drbd_helper(res, pd->dev, conn, "pri-lost");
-	/* The replies to attempts that have timed out would pass for new. */
+	/*
+	 * If the attempt has timed out meanwhile, the peer's packets for it are
+	 * still queued, and would be taken for those of the current one.
+	 */
 	if (connecting && notices && READ_ONCE(conn->handshakes) != attempt)
 		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
 }
@@ -211,7 +217,7 @@ static void drbd_conn_cleanup(struct drbd_connection *conn)
 	drbd_for_each_peer_device(conn, pd)
 		drbd_new_uuid_after_conn_loss(pd->dev, rebooted);
 	drbd_outgoing_lost(conn);
-	/* Resync first: writes may wait for it, but not vice versa. */
+	/* Peer writes may wait for resync requests, so end those first. */
 	drbd_resync_down(conn);
 	drbd_incoming_down(conn);
 	drbd_integrity_end(conn);
@@ -238,8 +244,9 @@ static bool drbd_conn_finish_disconnect(struct drbd_connection *conn,
 	if (was_up)
 		drbd_info(conn, "Connection closed\n");
 	/*
-	 * Promotion waits for this, and an 8.4 peer leaves nobody to notify: do
-	 * not wait for the helper below. In 8.4 mode, that is not run anyway.
+	 * A promotion waits for drbd_reconcile_peer_lost() below. An 8.4 peer
+	 * leaves no node to notify, so call it before the "disconnected" helper
+	 * too. In 8.4 mode, that helper does not run.
 	 */
 	if (drbd_conn_is_84(conn) && !drbd_resource_is_84(conn->res))
 		drbd_reconcile_peer_lost(conn);
@@ -330,7 +337,7 @@ static int drbd_receiver_thread(void *arg)
 		set_bit(DRBD_CONN_TRANSPORT_OPEN, &conn->flags);
 		connects = conn->connects;
 		spin_unlock_irq(&conn->res->st.lock);
-		/* Either we see the namespace exit, or it waits for the bit. */
+		/* If the namespace exits after this, it waits for the bit. */
 		if (drbd_netns_gone(conn))
 			drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
 		if (drbd_conn_cstate(conn) != DRBD_C_CONNECTING)

@@ -77,10 +77,8 @@ static int drbd_try_disconnect(struct drbd_connection *conn, bool force,
 		return DRBD_SS_INTERRUPTED;
 	rv = drbd_change_cluster(res, &own);
 	up(&res->change);
-	/* drbd_conn_disconnect() retries in the other cases. */
-	if (rv < DRBD_SS_SUCCESS && rv != DRBD_SS_IS_DISKLESS &&
-	    rv != DRBD_SS_LOWER_THAN_OUTDATED &&
-	    drbd_conn_cstate(conn) == DRBD_C_CONNECTED)
+	/* drbd_conn_disconnect() retries in the other states. */
+	if (rv < DRBD_SS_SUCCESS && drbd_conn_cstate(conn) == DRBD_C_CONNECTED)
 		drbd_change_refused(res, &own, rv, cmd);
 	return rv;
 }
@@ -106,11 +104,6 @@ int drbd_conn_disconnect(struct drbd_connection *conn, bool force,
 			/* Let the connect or teardown in progress finish. */
 			fsleep(10000);
 			continue;
-		case DRBD_SS_IS_DISKLESS:
-		case DRBD_SS_LOWER_THAN_OUTDATED:
-			/* A disk is in no state to be outdated. */
-			force = true;
-			continue;
 		case DRBD_SS_NO_UP_TO_DATE_DISK:
 			if (waited ||
 			    READ_ONCE(res->st.s.old.role) == DRBD_ROLE_PRIMARY) {
@@ -127,7 +120,7 @@ int drbd_conn_disconnect(struct drbd_connection *conn, bool force,
 		}
 		if (rv < DRBD_SS_SUCCESS)
 			return rv;
-		/* Scripts written for 8.4 connect again right away. */
+		/* "connect" needs StandAlone; 8.4 scripts run it right away. */
 		wait_event_interruptible_timeout(res->st.wait,
 						 drbd_conn_cstate(conn) == DRBD_C_STANDALONE,
 						 drbd_resource_is_84(res) ? 30 * HZ : HZ);

@@ -89,7 +89,7 @@ static int drbd_rx_sync_param(struct drbd_connection *conn,
 			      struct drbd_peer_device *pd,
 			      struct drbd_packet *p)
 {
-	const struct drbd_wire_sync_param *w = &p->body.sync_param;
+	struct drbd_wire_sync_param *w = &p->body.sync_param;
 	int rv = 0;
 
 	scoped_guard(spinlock_irq, &conn->res->st.lock)
@@ -98,16 +98,20 @@ static int drbd_rx_sync_param(struct drbd_connection *conn,
 	strscpy(conn->algs.theirs, w->verify_alg);
 	if (drbd_resource_is_84(conn->res))
 		drbd_84_adopt_rates(pd, w);
+	/* For a volume that is Off, the packet does not signal a change. */
+	if (drbd_peer_repl(pd) == DRBD_R_OFF &&
+	    strcmp(conn->conf.verify_alg, w->verify_alg)) {
+		drbd_warn_ratelimited(conn,
+				      "verify-alg is \"%s\" here and \"%s\" there: online verify is not possible\n",
+				      conn->conf.verify_alg, w->verify_alg);
+		strscpy(w->verify_alg, conn->conf.verify_alg);
+	}
 	if (drbd_conn_cstate(conn) >= DRBD_C_CONNECTED)
 		rv = drbd_adopt_peer_algs(conn, w);
 	else if (!drbd_opt_matches(conn,
 				   !strcmp(conn->conf.csums_alg, w->csums_alg),
 				   "csums-alg"))
 		rv = -ECONNREFUSED;
-	else if (strcmp(conn->conf.verify_alg, w->verify_alg))
-		drbd_warn_ratelimited(conn,
-				      "verify-alg is \"%s\" here and \"%s\" there: online verify is not possible\n",
-				      conn->conf.verify_alg, w->verify_alg);
 	mutex_unlock(&conn->res->conf);
 	return rv;
 }
@@ -192,6 +196,18 @@ static int drbd_rx_state(struct drbd_connection *conn,
 		return drbd_bad_packet(conn, &err);
 	/* 8.4 has no quorum to lose. */
 	state.quorum |= drbd_conn_is_84(conn);
+	/*
+	 * This state may result from our request, whose reply is on the other
+	 * stream. Apply our side of the change first. Just waiting for the
+	 * reply could deadlock if the peer has sent a request too. The ping
+	 * only flushes a reply that has been sent; the 8.4 driver can, rarely,
+	 * send the state first, which is then evaluated before our change.
+	 */
+	if (drbd_conn_is_84(conn) && drbd_twopc_in_progress(conn->res)) {
+		if (!drbd_ping_peer(conn))
+			return -EINTR;
+		flush_work(&conn->res->cluster.work);
+	}
 	if (p->head.vnr != DRBD_NO_VOLUME)
 		return pd ? drbd_got_state(pd, &state) : 0;
 	/* A promotion takes a two-phase commit. */

@@ -10,6 +10,7 @@
 #include "../io/io.h"
 #include "../meta/meta.h"
 #include "../net/net.h"
+#include "../resync/exchange_rules.h"
 #include "../resync/resync.h"
 #include "../state/connection.h"
 #include "../state/log.h"
@@ -94,6 +95,7 @@ static void drbd_state_refresh_inputs(struct drbd_states *st)
 	}
 }
 
+/* A node without a disk is represented by its exposed UUID. */
 static bool drbd_voter_may_be_newer(const struct drbd_peer_device *pd,
 				    const struct drbd_state_dev *sd,
 				    const struct drbd_state_pd *sp)
@@ -280,6 +282,7 @@ static void drbd_state_effect_atomic(struct drbd_states *st,
 		break;
 	case DRBD_DO_FLUSH_PEER_ACK:
 		drbd_send_peer_ack(res);
+		/* We demote, and the absent nodes may lack our writes. */
 		xa_for_each(&res->devices, n, dev)
 			dev->synced |= e->arg;
 		break;
@@ -402,9 +405,9 @@ static void drbd_effect_send_state(struct drbd_peer_device *pd,
 }
 
 /*
- * If our disk has failed since, its UUIDs were not sent. Reporting it while
- * either disk is Negotiating would make the peer compare with the exposed UUID
- * instead.
+ * Does @snap show an attach on either node, and has our disk failed since?
+ * drbd_send_uuids() has then sent the exposed UUID. After a P_STATE that still
+ * reports the disk, the peer would take that for the UUID of the disk.
  */
 static bool drbd_attach_has_failed(struct drbd_peer_device *pd,
 				   const struct drbd_state_vector *snap)
@@ -426,10 +429,10 @@ static bool drbd_attach_has_failed(struct drbd_peer_device *pd,
 }
 
 /*
- * A resync sets bits for third nodes, whose data rarely differs. Rather than
- * make such a node a sync target, leave the bits to a recheck, which compares
- * the marked blocks and needs protocol 120. Not so after a resync from a
- * crashed Primary: those bits are its last writes.
+ * Returns true if our bits for the peer are no reason to claim newer data,
+ * because they come from a resync that has just ended. They are a reason if its
+ * source was a crashed Primary, whose last writes they mark, or if the peer's
+ * protocol is too old for a recheck.
  */
 static bool drbd_leave_bits_to_recheck(struct drbd_peer_device *pd,
 				       const struct drbd_state_vector *snap)
@@ -453,10 +456,11 @@ static bool drbd_leave_bits_to_recheck(struct drbd_peer_device *pd,
 }
 
 /*
- * Consistent and Outdated disks pass on the crashed-Primary flag with each
- * resync. Two that both have it must not compare again: the loser of the tie
- * would be resynced by two winners in turn, forever. A recheck follows once
- * they are UpToDate.
+ * Don't ask the peer to compare if both disks have the crashed-Primary flag,
+ * which a resync between disks that are not UpToDate passes on. A tie-breaker
+ * would pick a target, and the end of its resync leads to the next comparison:
+ * a node that loses against two peers would resync from them in turn, forever.
+ * A recheck finds the differences once the disks are UpToDate.
  */
 static bool drbd_both_crashed(struct drbd_peer_device *pd)
 {
@@ -490,8 +494,10 @@ static void drbd_peer_device_effect(struct drbd_peer_device *pd,
 		if (e->arg == DRBD_EFFECT_GOT_STABLE &&
 		    !drbd_leave_bits_to_recheck(pd, snap))
 			drbd_prepare_got_stable(pd);
-		drbd_send_uuids_after_oos(pd, e->arg == DRBD_EFFECT_GOT_STABLE ?
-					  DRBD_UUID_FLAG_GOT_STABLE : 0);
+		if (drbd_defer_uuids(pd, e->arg == DRBD_EFFECT_GOT_STABLE))
+			break;
+		drbd_send_uuids(pd, e->arg == DRBD_EFFECT_GOT_STABLE ?
+				    DRBD_UUID_FLAG_GOT_STABLE : 0);
 		break;
 	case DRBD_DO_SEND_SIZES:
 		drbd_send_sizes(pd, 0);
@@ -533,7 +539,7 @@ static void drbd_device_effect(struct drbd_device *dev,
 {
 	switch (e->kind) {
 	case DRBD_DO_MD_SYNC:
-		/* In 8.4 mode, the two nodes have the ids 0 and 1. */
+		/* Follows each state change. The nodes have ids 0 and 1. */
 		if (drbd_resource_is_84(dev->res))
 			drbd_84_rotate_uuid(dev, !dev->res->node_id);
 		drbd_md_sync(dev);
@@ -555,6 +561,12 @@ static void drbd_device_effect(struct drbd_device *dev,
 		break;
 	case DRBD_DO_HELPER_IO_ERROR:
 		drbd_call_io_error_helper(dev);
+		break;
+	case DRBD_DO_HELPER_PRI_ON_INCON:
+		/* There is no peer; only 8.4 calls the helper even so. */
+		if (drbd_resource_is_84(dev->res))
+			drbd_helper_call_async(dev->res, dev, NULL,
+					       "pri-on-incon-degr");
 		break;
 	case DRBD_DO_HELPER_QUORUM_LOST:
 		drbd_helper_call_async(dev->res, dev, NULL, "quorum-lost");
@@ -630,7 +642,7 @@ static void drbd_state_effect_deferred(struct drbd_states *st,
 		drbd_resync_change_sent(res, snap);
 		return;
 	}
-	/* This may name a peer, but its connection may be gone. */
+	/* Needed even if the peer that it names has been deleted since. */
 	if (e->kind == DRBD_DO_NEW_UUID)
 		node_id = DRBD_NO_NODE;
 	if (node_id != DRBD_NO_NODE)

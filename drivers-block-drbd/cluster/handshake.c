@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The handshake from Connecting to Connected, and later UUID comparisons
+ * The handshake from Connecting to Connected
  *
  * Both nodes send the sizes, UUIDs and state of each volume. Each then decides
  * independently on the resync direction, or that they must not connect. The
@@ -8,8 +8,9 @@
  * sides in the same state change. Until then, the UUIDs that were sent must not
  * change. 8.4 peers have no two-phase commit.
  *
- * While Connected, the comparison is repeated whenever a peer's state or UUIDs
- * indicate that the data on either side has changed.
+ * While Connected, the comparison is repeated if a peer's state indicates that
+ * the data on either side has changed.
+ * Its UUIDs can ask for that too; see drbd_compare_now().
  */
 
 #include <linux/log2.h>
@@ -69,8 +70,7 @@ void drbd_handshake_begin(struct drbd_connection *conn)
 
 /*
  * Should the messages of a repeatedly failing handshake be suppressed? They are
- * logged for attempts 1 to 4, 8, 16, ... and while Connected. An ordinary rate
- * limit would drop some volumes of the very first attempt.
+ * logged for attempts 1 to 4, 8, 16, ... and while Connected.
  */
 bool drbd_handshake_log_suppressed(struct drbd_connection *conn)
 {
@@ -117,10 +117,11 @@ int drbd_send_volume(struct drbd_peer_device *pd)
 }
 
 /*
- * A peer that has just created the volume has ignored our earlier packets. We
- * need not have learned that it deleted the volume before, so @repl can be
- * Established. @last and @now are from its previous and its current P_STATE.
- * If both are Off, P_SYNC_PARAM hints that it was created once more.
+ * A peer that has just created the volume reports it as Off, and has ignored
+ * our earlier packets, so send them again. If it had deleted the volume before,
+ * our @repl can still be Established. @last and @now are from its previous and
+ * its current P_STATE. Once Established, answer a second Off in a row only if
+ * P_SYNC_PARAM came in between, which shows that it was created once more.
  */
 void drbd_answer_new_volume(struct drbd_peer_device *pd, enum drbd_repl repl,
 			    u8 last, u8 now)
@@ -144,7 +145,10 @@ void drbd_handshake_send(struct drbd_connection *conn)
 	drbd_handshake_hold_uuids(conn, true);
 	rv = drbd_send_lost_primary(conn);
 	drbd_for_each_peer_device(conn, pd) {
-		/* A diskless peer would insist on a UUID that a crash loses. */
+		/*
+		 * Store a new UUID before sending it. A diskless peer that has
+		 * seen it would reject this disk if a crash lost the UUID.
+		 */
 		if (READ_ONCE(pd->dev->generating))
 			drbd_md_sync(pd->dev);
 		drbd_resync_identify_target(pd);
@@ -232,20 +236,7 @@ static void drbd_connect_propose(struct drbd_connection *conn, bool apply)
 	}
 }
 
-/* The peer may have resynced absent nodes that our quorum takes as Outdated. */
-static void drbd_doubt_absent_nodes(struct drbd_peer_device *pd)
-{
-	const struct drbd_state_pd *sp = drbd_pd_state(pd);
-
-	if (!sp || !sp->bitmap ||
-	    (sp->old.disk != DRBD_D_UNKNOWN && !sp->old.forced_out))
-		return;
-	/* They may have this generation, so a write must start a new one. */
-	pd->dev->uuids.attached = pd->dev->uuids.current_uuid;
-	pd->dev->doubted = ~0ULL;
-}
-
-/* Propose Connected with the handshake results, in the change that commits. */
+/* Called on both nodes, within the state change that commits the connect. */
 void drbd_connect_commit(struct drbd_connection *conn)
 {
 	struct drbd_states *st = &conn->res->st;
@@ -260,7 +251,7 @@ void drbd_connect_commit(struct drbd_connection *conn)
 	unfence = drbd_state_fencer_returns(&st->s);
 	conn->connects++;
 	WRITE_ONCE(conn->handshakes, 0);
-	/* If the connection has failed meanwhile, the next one needs it. */
+	/* Keep it for the next connection if this one has failed meanwhile. */
 	if (c >= 0 && st->s.conn[c].old.cstate == DRBD_C_CONNECTING)
 		clear_bit(DRBD_CONN_DISCARD_MY_DATA, &conn->flags);
 	clear_bit(DRBD_CONN_TENTATIVE, &conn->flags);
@@ -306,7 +297,7 @@ void drbd_handshake_note_attaches(struct drbd_resource *res)
 	}
 }
 
-/* The part of committing a connect that may sleep: bitmap and UUID updates. */
+/* The part of committing a connect that may sleep, before the state change. */
 void drbd_handshake_prepare(struct drbd_resource *res, int node_id)
 {
 	struct drbd_connection *conn = drbd_connection_find(res, node_id);
@@ -318,7 +309,10 @@ void drbd_handshake_prepare(struct drbd_resource *res, int node_id)
 		if (pd->hs_state)
 			drbd_bm_apply_handshake(pd, &pd->hs);
 	}
-	/* The COMMIT may have come through another peer. */
+	/*
+	 * End the receive timeout. This need not be the receiver of @conn, as
+	 * the COMMIT may have come through another peer, so pin the transport.
+	 */
 	down_read(&conn->transport_sem);
 	if (!conn->unregistered)
 		drbd_transport_set_rcvtimeo(conn->transport, DRBD_DATA_STREAM,
@@ -409,6 +403,10 @@ static void drbd_connect_later(struct drbd_connection *conn, unsigned int ms)
 			   msecs_to_jiffies(ms));
 }
 
+/*
+ * Do not retry within @min_ms, or late packets of the failed attempt could be
+ * taken for those of the next; see twopc_finish().
+ */
 static void drbd_connect_handle_result(struct drbd_connection *conn,
 				       enum drbd_rv rv, unsigned int min_ms)
 {
@@ -548,7 +546,7 @@ static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 	h->peer_role = pd->state.role;
 	/* Use the state we sent, so that both sides decide alike. */
 	h->disk = drbd_uuid_negotiated_disk(pd->told_disk, pd->told.flags);
-	/* An attaching disk is unused; even a Primary's may become a target. */
+	/* Stays Negotiating: a Primary's attaching disk may become a target. */
 	h->own_disk = pd->told_disk;
 	h->peer_disk =
 		drbd_uuid_negotiated_disk(pd->state.disk, pd->uuids.flags);
@@ -611,12 +609,13 @@ static void drbd_log_uuid_decision(struct drbd_peer_device *pd,
 		  drbd_strategy_name(d->strategy), drbd_rule_name(d->rule),
 		  h->c.self, pd->uuids.current_uuid);
 	if (h->dry_run)
-		drbd_info(pd, "dry-run connect: nothing is changed, disconnecting\n");
+		drbd_info(pd, "dry-run connect: not applying this, disconnecting\n");
 }
 
 /*
  * Compare UUIDs, log the result and call helpers; may sleep. @attach: a disk is
- * being attached while Connected, or a connected 8.4 peer is compared again.
+ * being attached while Connected.
+ * It is also set when a connected 8.4 peer is compared again.
  */
 void drbd_handshake_compare(struct drbd_peer_device *pd, bool attach,
 			    struct drbd_handshake_result *r)
@@ -742,7 +741,7 @@ bool drbd_exposed_revert(struct drbd_peer_device *pd, struct drbd_uuid_env *env)
 /*
  * We are diskless: compare our exposed UUID with the peer's current UUID.
  * Returns true if the peer only lacks writes that can be resent, and is to get
- * our UUID after them.
+ * our UUID from drbd_relabel_peer_generation().
  */
 static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 {
@@ -797,7 +796,7 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 		if (!drbd_handshake_log_suppressed(pd->conn))
 			drbd_err(pd, "has current UUID %016llX, but we need %016llX\n",
 				 pd->uuids.current_uuid, dev->uuids.exposed);
-		/* A minority may yet give up an unused UUID, so wait for it. */
+		/* A peer without quorum may yet revert an unused UUID. */
 		pd->conn->hs.retry |= st->s.quorum_on && !pd->state.quorum &&
 				      drbd_req_state(dev)->old.have_quorum;
 		pd->conn->hs.disconnect = true;
@@ -1000,15 +999,13 @@ static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 	spin_unlock_irq(&res->st.lock);
 	if (disk >= DRBD_D_NEGOTIATING && state->disk >= DRBD_D_NEGOTIATING)
 		drbd_handshake_compare(pd, false, &r);
+	else if (drbd_handshake_is_dry_run(conn))
+		r.outcome = DRBD_OUTCOME_DISCONNECT;
 	else if (!drbd_conn_is_84(conn) &&
 		 drbd_diskless_must_compare(READ_ONCE(res->st.s.old.role), disk,
 					    state->disk))
 		relabel = drbd_compare_exposed(pd);
-	/* A dry run also ends here if there were no two disks to compare. */
-	if (r.outcome == DRBD_OUTCOME_CONNECT &&
-	    test_bit(DRBD_CONN_TENTATIVE, &conn->flags))
-		r.outcome = DRBD_OUTCOME_DISCONNECT;
-	/* An abort clears @pd->hs, but a reverted UUID stays reverted. */
+	/* Even after an abort, go on: the UUID fix in @r has been applied. */
 	spin_lock_irq(&res->st.lock);
 	if (pd->hs_uuids)
 		pd->hs = r;
@@ -1151,7 +1148,8 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 	int c, d, err;
 	s8 neg = DRBD_NEG_PENDING;
 	bool leaves_behind;
-	bool missed, stale;
+	bool missed;
+	bool stale;
 
 	spin_lock_irq(&st->lock);
 	sp = drbd_pd_state(pd);
@@ -1161,8 +1159,8 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 	}
 	own = drbd_req_state(pd->dev)->old.disk;
 	before = sp->old.repl;
-	leaves_behind = drbd_behind_transition(before, state->conn) ==
-			DRBD_BEHIND_LEAVE;
+	leaves_behind = before == DRBD_R_BEHIND &&
+			drbd_repl_is_source(state->conn);
 	repl = sp->old.repl == DRBD_R_OFF ? DRBD_R_ESTABLISHED : sp->old.repl;
 	/* A diskless node's quorum depends on this, which is not in st->s. */
 	if (own < DRBD_D_NEGOTIATING && pd->quorate != state->quorum)
@@ -1176,7 +1174,7 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 	missed = drbd_new_volume_missed_peer(pd, before);
 	spin_unlock_irq(&st->lock);
 	if (missed || drbd_resync_both_are_source(before, state->conn)) {
-		drbd_warn(pd, "no agreement on a resync; reconnecting\n");
+		drbd_warn(pd, "disks must be compared; reconnecting\n");
 		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
 		return 0;
 	}
@@ -1304,7 +1302,7 @@ int drbd_got_state(struct drbd_peer_device *pd,
 		cstate = st->s.conn[c].old.cstate;
 		bitmap = drbd_pd_state(pd)->bitmap;
 	}
-	/* A Primary's UUID may be unused; if not, it outdates us itself. */
+	/* A Primary's UUID may be unused, so it does not prove us behind. */
 	if (state->role == DRBD_ROLE_PRIMARY)
 		pd->ahead_of = 0;
 	spin_unlock_irq(&st->lock);
@@ -1384,9 +1382,9 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 	h->peer_role = st->s.conn[c].old.peer_role;
 	drbd_uuid_compare_now(h, kind, &r);
 	/*
-	 * Without a result, the peer would wait for our bitmap or repeat its
-	 * request forever. Reconnect, so that the handshake reports the split
-	 * brain, unless a Primary would only make that retry.
+	 * In a split brain, the peer would wait for our bitmap or repeat its
+	 * request forever. Reconnect, so that the handshake reports it. Near a
+	 * Primary it would only retry; there, do so only if the peer waits.
 	 */
 	if (kind == DRBD_COMPARE_REQUESTED &&
 	    (pd->last_conn == DRBD_R_WF_BITMAP_T ||
@@ -1417,7 +1415,6 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 			drbd_cluster_queue_empty_twopc(dev->res);
 	}
 	spin_unlock_irq(&st->lock);
-
 	if (r.reconnect)
 		drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
 	if (!r.take_disk && r.repl == DRBD_R_OFF)
@@ -1432,6 +1429,7 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 	sp = drbd_pd_state(pd);
 	/* Don't undo fencing: the peer may be fenced too by now. */
 	if (sp && r.take_disk && !dev->outdated &&
+	    sp->old.disk == h->peer_disk && st->s.dev[d].old.disk == h->disk &&
 	    !drbd_state_misses_primary(&st->s, d))
 		st->s.dev[d].new.disk = sp->old.disk;
 	else if (sp && !r.take_disk && sp->old.repl == DRBD_R_ESTABLISHED)
@@ -1442,7 +1440,7 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 	}
 }
 
-/* In the state worker: find a source for what a diskless Primary exposes. */
+/* The disk lacks the generation of a diskless Primary: resync from a peer. */
 void drbd_find_sync_source(struct drbd_device *dev)
 {
 	struct drbd_handshake *h __free(kfree) =

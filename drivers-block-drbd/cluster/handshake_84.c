@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Connecting to an 8.4 peer, and following its state
+ * Handshake and state reports of an 8.4 peer
  *
  * There is no two-phase commit. Both nodes send sizes, UUIDs and state of all
  * volumes right after P_PROTOCOL, and each applies the result of its own UUID
@@ -165,7 +165,7 @@ static void drbd_84_peer_attaches(struct drbd_peer_device *pd)
 	drbd_change_end(&chg);
 }
 
-/* Returns the replication state to enter, or DRBD_NEG_NO_RESULT. */
+/* Compare UUIDs. Returns the next replication state, or DRBD_NEG_NO_RESULT. */
 static int drbd_84_compare(struct drbd_peer_device *pd, bool send_uuids)
 {
 	struct drbd_handshake_result r;
@@ -193,7 +193,7 @@ static bool drbd_84_must_compare(const struct drbd_84_states *now,
 	if (now->repl != DRBD_R_ESTABLISHED || now->disk < DRBD_D_NEGOTIATING ||
 	    state->disk < DRBD_D_NEGOTIATING)
 		return false;
-	/* Older states of the peer do not show our disk yet. */
+	/* Ignore a P_STATE that was sent before the peer saw our attach. */
 	if (now->disk == DRBD_D_NEGOTIATING)
 		return state->pdsk >= DRBD_D_NEGOTIATING;
 	/* 8.4 does not report that an attach has ended in Inconsistent. */
@@ -264,7 +264,7 @@ static int drbd_84_apply_state(struct drbd_peer_device *pd, int result)
 			sp->new.neg = result;
 		chg.flags |= DRBD_CHG_FORCE_RECALC;
 	} else if (result == DRBD_NEG_NO_RESULT) {
-		/* The peer gives up its attach for the same reason. */
+		/* If the peer attaches, it fails too, and drops its disk. */
 		if (state->disk != DRBD_D_NEGOTIATING)
 			goto reconnect;
 		disk = DRBD_D_DISKLESS;

@@ -2,7 +2,7 @@
 /*
  * From the UUIDs of two nodes to a resync decision
  *
- * The order of the steps matters. Disk states override the crash heuristics,
+ * The order of the steps matters. Disk states override IF_BOTH_FAILED,
  * split-brain policies resolve what the UUIDs leave open, discard-my-data
  * overrides both, and protecting a Primary's data comes last. The direction of
  * a resync follows from what both nodes know, so that their results mirror each
@@ -117,10 +117,12 @@ static bool is_split_brain(enum drbd_strategy strategy)
 }
 
 /*
- * May writes have completed in this generation, although another one has
- * quorum? If no other disk has it, they may have had the votes of nodes that
- * did not store them. If a majority has confirmed it, the other side counts
- * different voters, as in a partial mesh or after disks were replaced.
+ * drbd_after_split_brain() lets a peer with quorum win, as we cannot have
+ * completed writes without it. May we have had quorum all the same? Yes if it
+ * takes no majority. If no other disk has our generation (@alone), nodes that
+ * did not store the writes may have voted for us. If most disks have confirmed
+ * it (@lead), the peer counts different voters, as in a partial mesh or after
+ * disks were replaced.
  */
 static bool generation_may_be_used(const struct drbd_handshake *h)
 {
@@ -203,9 +205,10 @@ static bool resolve_split_brain(const struct drbd_handshake *h,
 }
 
 /*
- * Only repeat a resync whose end was missed if its source is UpToDate. That
- * must not drop the resync after a Primary's crash: compare again without the
- * bitmap UUID.
+ * Only repeat a resync whose end was missed if its source is UpToDate. But that
+ * rule has also hidden the flags of a crashed Primary, which may need a resync
+ * of its own. The source then clears its bitmap UUID and retries, so that the
+ * next comparison gets to them.
  */
 static void filter_missed_finish(const struct drbd_handshake *h,
 				 struct drbd_handshake_result *r)
@@ -286,7 +289,8 @@ static void apply_rr_conflict(const struct drbd_handshake *h,
 
 /*
  * A sync target reports its source's current UUID but its own old history, so
- * an attaching disk may match neither. Nor may one that has just been reverted.
+ * an attaching disk may match neither. A mismatch also proves nothing if our
+ * current UUID has changed since we sent it (@h->c.self).
  */
 static bool attach_is_inconclusive(const struct drbd_handshake *h,
 				   enum drbd_strategy strategy)
@@ -298,9 +302,10 @@ static bool attach_is_inconclusive(const struct drbd_handshake *h,
 }
 
 /*
- * Connecting outdates a peer that cannot reach the Primary. With this node as
- * its sync target, no UpToDate disk would be left. The peer must first connect
- * to the Primary, or outdate itself; see must_outdate_first().
+ * We have the only UpToDate disk next to a Primary. The connect transaction
+ * outdates a peer that cannot reach that Primary. With this node as its sync
+ * target, no UpToDate disk would be left. The peer must first connect to the
+ * Primary, or outdate itself; see must_outdate_first().
  */
 static bool would_lose_last_disk(const struct drbd_handshake *h,
 				 const struct drbd_uuid_decision *d)
@@ -391,7 +396,7 @@ static bool primary_would_switch_data(const struct drbd_handshake *h,
 				      enum drbd_strategy strategy)
 {
 	const struct drbd_uuids *ids = h->c.ids;
-	/* The UUID of an Inconsistent disk may be older than what was read. */
+	/* Is it known what was read? An Inconsistent disk may lag behind it. */
 	bool known = h->other_source != DRBD_NO_NODE ||
 		     !drbd_uuid_equal(ids->exposed, ids->current_uuid);
 	bool newer = known && !h->two_primaries &&
@@ -405,7 +410,7 @@ static bool primary_would_switch_data(const struct drbd_handshake *h,
 }
 
 /*
- * The peer has diverged from our connected peers; see drbd_uuid_peer_forks().
+ * The peer has diverged from connected peers that are ahead of this disk.
  * Resync from those first, so that the next handshake finds the split brain.
  */
 static bool would_follow_fork(const struct drbd_handshake *h,
@@ -421,8 +426,9 @@ static bool would_follow_fork(const struct drbd_handshake *h,
 /*
  * Between Secondaries, a split brain may vanish once a Primary's writes have
  * arrived. One with a Primary is real; ignoring it would make the diverged disk
- * UpToDate. Policies decide once both nodes are stable, but never at attach:
- * the attaching disk of a Primary does not hold the data that it exposes.
+ * UpToDate. A connect is retried until both nodes are stable and the policies
+ * can decide. An attach is not left to them, short of always-asbp: the
+ * attaching disk of a Primary does not hold the data that it exposes.
  */
 static enum drbd_strategy unstable_split_brain(const struct drbd_handshake *h)
 {
@@ -466,17 +472,24 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 	const struct drbd_uuid_compare_input *c = &h->c;
 	const struct drbd_uuid_slot *own = &c->ids->slots[c->peer];
 	bool split = is_split_brain(r->d.strategy);
-	/* Others may have taken over, so do not spread the generation. */
+	/*
+	 * We crashed as Primary, and others may have taken over: we have been
+	 * fenced, or the peer stayed up. Do not spread our generation then.
+	 */
 	bool crashed = h->role == DRBD_ROLE_SECONDARY &&
 		       c->flags & DRBD_UUID_FLAG_CRASHED_PRIMARY &&
 		       (h->disk == DRBD_D_OUTDATED ? h->peer_disk >= h->disk :
 			h->peer_disk > DRBD_D_OUTDATED && c->connecting &&
 			c->view->flags & DRBD_UUID_FLAG_RECONNECT);
-	/* A disk that is not good does not adopt the UUID of a Primary. */
+	/*
+	 * The peer serves a Primary without our generation. That only counts
+	 * for a good disk, as others take writes without adopting their UUID.
+	 */
 	bool used = h->peer_disk > DRBD_D_OUTDATED &&
 		    (h->peer_role == DRBD_ROLE_PRIMARY ||
 		     !(c->view->flags & DRBD_UUID_FLAG_STABLE));
 	bool source = drbd_strategy_is_source(r->d.strategy);
+	/* This Primary would lose its data to the generation of the peer. */
 	bool took_over = drbd_strategy_is_target(r->d.strategy) &&
 			 h->role == DRBD_ROLE_PRIMARY &&
 			 h->own_disk == DRBD_D_UP_TO_DATE;
@@ -496,11 +509,13 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 	    drbd_uuid_equal(c->self, c->view->current_uuid))
 		return;
 	if ((split || (source && (used || crashed))) && !quorate && !own->uuid) {
+		/* Ours is unused if the peer has yet to confirm it. */
 		if (!own->confirmed ||
 		    !drbd_peer_has_uuid(c->view, own->confirmed))
 			return;
 		r->d.fix = DRBD_FIX_REVERT_SELF;
 	} else if (split || (took_over && !peer_quorate)) {
+		/* The same test from the peer's side, or a third node's. */
 		if ((peer_quorate || c->view->bitmap[c->ids->self]) &&
 		    !(guarded && third_disk_on_both_sides(c)))
 			return;
@@ -584,8 +599,9 @@ static void handshake_decide_84(const struct drbd_handshake *h,
 
 /*
  * Decide how to connect two disks, in a handshake or on attach. The result only
- * takes effect when the transaction commits, except that @r->d.fix and
- * @r->outdate must be applied whatever the outcome.
+ * takes effect when the transaction commits, except that @r->d.fix must be
+ * applied whatever the outcome.
+ * The same goes for @r->outdate.
  */
 void drbd_uuid_handshake(const struct drbd_handshake *h,
 			 struct drbd_handshake_result *r)
@@ -609,6 +625,7 @@ void drbd_uuid_handshake(const struct drbd_handshake *h,
 	r->repl = drbd_strategy_repl(r->d.strategy, h->role, h->peer_role);
 	r->peer_disk = h->peer_disk;
 	if (r->repl == DRBD_R_ESTABLISHED && h->stable && !h->attach &&
+	    drbd_uuid_equal(h->c.self, h->c.view->current_uuid) &&
 	    ((h->peer_disk == DRBD_D_OUTDATED &&
 	      h->disk >= DRBD_D_CONSISTENT) ||
 	     (h->peer_disk == DRBD_D_CONSISTENT &&
@@ -639,11 +656,13 @@ bool drbd_uuid_superseded(const struct drbd_uuids *ids, enum drbd_disk disk,
 }
 
 /*
- * An apparent split brain after an unstable period: the UpToDate node has all
- * the data. But without quorum, a crashed Primary or a node with bits set may
- * have writes that no other node has. So may one that has cleared bits in a
- * resync to the peer, as a third node may have overwritten the peer since.
- * Returns false then, or if both are good.
+ * A node has become stable, and the UUIDs show a split brain with a peer that
+ * stayed connected. If one disk is UpToDate, it has followed the Primary, and
+ * becomes the source. Returns false if the nodes have to reconnect instead: if
+ * both are UpToDate, or if the other disk may have writes that no other node
+ * has. Unless quorum rules that out, a crashed Primary or a node with bits set
+ * may have some. So may one that has cleared bits in a resync to the peer, as a
+ * third node may have overwritten the peer since.
  */
 static bool resolve_after_unstable(const struct drbd_handshake *h,
 				   struct drbd_uuid_decision *d)
@@ -704,8 +723,8 @@ static bool primary_would_be_target(const struct drbd_handshake *h,
 /*
  * Compare the UUIDs of two connected nodes; policies do not apply.
  *
- * After an unstable period, disk states are ignored: targets that finish at the
- * same time would choose opposite directions.
+ * After an unstable period, disk states only decide a split brain: targets that
+ * finish at the same time would otherwise choose opposite directions.
  *
  * A peer that requests a resync has taken this disk for UpToDate, and is a sync
  * target by now. So unless the peer is UpToDate, this node becomes its source
@@ -737,7 +756,7 @@ void drbd_uuid_compare_now(const struct drbd_handshake *h,
 		r->repl = DRBD_R_OFF;
 		r->discharge = h->peer_disk == DRBD_D_UP_TO_DATE &&
 			       disk >= DRBD_D_OUTDATED && disk < h->peer_disk;
-		/* With bits set it may differ, and will ask for a resync. */
+		/* With bits, it takes a resync to become UpToDate. */
 		r->take_disk =
 			h->disk == DRBD_D_OUTDATED &&
 			((h->peer_disk == DRBD_D_UP_TO_DATE &&
@@ -777,11 +796,7 @@ void drbd_uuid_rewind_to_sent(struct drbd_got_stable_queue *qs,
 /*
  * Processing the UUIDs received from a peer
  *
- * The same packet is used in handshakes, after a Primary rotated its UUID, at
- * the end of a resync and when a node's stability changes. What to do with it
- * depends on the states.
- *
- * Received UUIDs must not enter the local history. They include bitmap UUIDs of
+ * Storing them must not add to the local history. They include bitmap UUIDs of
  * unrelated nodes and of a vacant slot, which would make two nodes find a false
  * common ancestor, or miss a real one.
  */
@@ -806,8 +821,9 @@ static bool rotates_without_disk(const struct drbd_uuids *ids,
 
 /*
  * Will the peer, which sent @got, adopt such a Primary's new UUID? It takes a
- * good disk. An Inconsistent one only gets the UUID through a resync, which may
- * just have ended without it, and is too late for an attach.
+ * good disk. An Inconsistent one only gets the UUID through a resync. Count on
+ * that if we see an UpToDate disk as its source and it has not just ended. But
+ * our own attaching disk must compare with the UUID that the peer has now.
  */
 static bool peer_adopts_uuid(const struct drbd_uuid_env *env,
 			     const struct drbd_uuid_peer *peer,
@@ -829,6 +845,7 @@ static bool drbd_peer_is_past(const struct drbd_uuid_peer *peer, u64 uuid)
 	       !drbd_uuid_equal(peer->uuids->current_uuid, uuid);
 }
 
+/* Note the nodes that @got lists, so that their slots are kept and sent too. */
 static bool mark_existing_nodes(struct drbd_uuids *ids, u64 removed,
 				const struct drbd_peer_uuids *got)
 {
@@ -928,7 +945,9 @@ static unsigned int uuids_received_with_disk(const struct drbd_uuids *ids,
  * Two Primaries may rotate at the same time. If each node adopted the UUID that
  * it got last, they would end up in different generations. That of a diskless
  * node wins, or else that of the lower node id, unless it is already obsolete.
- * Returns true if the one from @from only goes to the history.
+ * Returns true if the one from @from, which has a disk, only goes to the
+ * history. An unknown creator counts as node 0, so ours only wins by its id if
+ * there is a Primary below @from that can have made it.
  */
 bool drbd_uuid_rotation_crossed(const struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, int from)
@@ -965,11 +984,15 @@ static bool uuid_rotation_forks(const struct drbd_uuids *ids,
 	    env->peer[from].disk == DRBD_D_INCONSISTENT ||
 	    view->node_mask & drbd_node_mask(ids->self))
 		return false;
+	/* @from tracks us by our UUID, but had another: we missed that one. */
 	if (drbd_peer_has_uuid(view, ids->current_uuid))
 		return !drbd_uuid_equal(last, ids->current_uuid) &&
 		       drbd_uuid_equal(view->bitmap[ids->self],
 				       ids->current_uuid);
-	/* A Primary without a good disk is weak even if @from has it. */
+	/*
+	 * @from lacks our generation. It has diverged if it lists a Primary as
+	 * weak for another reason than its disk, or if we have left it behind.
+	 */
 	return view->node_mask & drbd_uuid_good_primaries(env) ||
 	       ids->slots[from].uuid;
 }
@@ -997,12 +1020,12 @@ uuids_received_diskless(const struct drbd_uuids *ids,
 {
 	bool distrusted = peer->disk == DRBD_D_CONSISTENT &&
 			  ctx->reported == DRBD_D_UP_TO_DATE;
-	/* Without another Primary, a different generation is an older one. */
+	/* Take another UUID for the other Primary's reaction to our loss. */
 	bool due = ctx->two_primaries && ctx->due &&
 		   drbd_uuid_authoritative(env);
 	unsigned int todo;
 
-	/* Undo distrust_peer(), unless the peer itself reports Consistent. */
+	/* Undo distrust_peer() once the peer has the exposed data, or newer. */
 	if (drbd_uuid_equal(peer->uuids->current_uuid, ids->exposed))
 		return distrusted ? DRBD_RECV_RAISE_PEER : 0;
 	if (distrusted && env->role == DRBD_ROLE_SECONDARY &&
@@ -1177,7 +1200,7 @@ static void follow_strong_nodes(struct drbd_uuids *ids,
  * A weak node can be UpToDate if it attached and compared with peers that did
  * not know this generation either. It is outdated, or it would adopt the next.
  *
- * The old UUID always goes to the history, for nodes that are not told yet.
+ * The old UUID stays in a slot or the history, for nodes that are not told yet.
  */
 void drbd_uuid_received_new_current(struct drbd_uuids *ids,
 				    const struct drbd_uuid_env *env, u64 uuid,
@@ -1217,21 +1240,10 @@ void drbd_uuid_received_new_current(struct drbd_uuids *ids,
 }
 
 /*
- * Has a diskless node exposed newer data (@seen) than this disk has?
- *
- * Such a node only connects to its own generation and older ones, so an unknown
- * UUID is a newer one. A Primary that was left behind like this must not
- * outdate the disks that have it; they may be the last good ones.
- */
-bool drbd_uuid_is_behind(const struct drbd_uuids *ids, u64 seen)
-{
-	return !drbd_uuid_unset(seen) && !drbd_uuid_known(ids, seen);
-}
-
-/*
- * Handle P_CURRENT_UUID from diskless peer @from; returns DRBD_RECV_* actions.
- * Updates its view, which must exist, and adds the sender to @weak. A disk
- * cannot stay UpToDate if the peer has exposed newer data.
+ * Handle P_CURRENT_UUID from @from, a peer without a good disk; returns
+ * DRBD_RECV_* actions. Updates its view, which must exist, and adds the sender
+ * to @weak. A disk cannot stay UpToDate if the peer has exposed newer data. The
+ * role of the peer is unknown during the handshake.
  */
 unsigned int drbd_uuid_received_current(struct drbd_uuids *ids,
 					struct drbd_uuid_env *env, int from,
@@ -1240,7 +1252,11 @@ unsigned int drbd_uuid_received_current(struct drbd_uuids *ids,
 	struct drbd_uuid_peer *peer = &env->peer[from];
 	u64 last = peer->uuids->current_uuid;
 	bool unknown = drbd_uuid_is_behind(ids, uuid);
-	/* Its disk may have it from another Primary, whose writes we missed. */
+	/*
+	 * A peer with a disk need not have created @uuid, if it had it before
+	 * or is not weak. It may have adopted it from another Primary, whose
+	 * writes we missed.
+	 */
 	bool adopted = peer->disk >= DRBD_D_INCONSISTENT &&
 		       !drbd_uuid_equal(last, ids->current_uuid) &&
 		       (drbd_uuid_equal(last, uuid) ||
@@ -1268,7 +1284,7 @@ unsigned int drbd_uuid_received_current(struct drbd_uuids *ids,
 				      drbd_uuid_equal(uuid, ids->current_uuid)))
 		return todo;
 	if (drbd_uuid_connected(peer) && env->disk == DRBD_D_UP_TO_DATE) {
-		/* In a reconciliation, a Primary sends that of its old disk. */
+		/* A Primary may also send an older UUID, that of its disk. */
 		if (unknown && peer->role == DRBD_ROLE_PRIMARY)
 			todo |= adopted ? 0 : DRBD_RECV_NEW_CURRENT;
 		else if (unknown && !drbd_uuid_is_behind(ids, last))
@@ -1279,7 +1295,7 @@ unsigned int drbd_uuid_received_current(struct drbd_uuids *ids,
 	    !drbd_uuid_equal(last, ids->current_uuid) &&
 	    *weak & ~drbd_node_mask(from) & drbd_uuid_good_primaries(env))
 		return DRBD_RECV_FORK;
-	/* The Primary may count on this disk having adopted it. */
+	/* The Primary may assume that we adopt it; tell it that we do not. */
 	if (unknown && peer->role == DRBD_ROLE_PRIMARY &&
 	    (env->disk == DRBD_D_OUTDATED || env->disk == DRBD_D_CONSISTENT) &&
 	    drbd_uuid_equal(last, ids->current_uuid))
@@ -1307,6 +1323,7 @@ bool drbd_uuid_outdated_by(const struct drbd_uuids *ids,
 /*
  * Does the commit of a connect to diskless peer @from outdate this disk?
  * @moved_on: drbd_uuid_received_current() returned DRBD_RECV_OUTDATE_CONNECT.
+ * @role is the peer's, and @told_disk the disk state that we sent to it.
  *
  * @moved_on is false after a restart of either node. But the peer refuses an
  * UpToDate disk that is unrelated to its exposed UUID, so an unknown UUID is a
@@ -1331,7 +1348,7 @@ bool drbd_uuid_outdated_at_connect(const struct drbd_uuids *ids,
 }
 
 /*
- * Choosing a sync source: stability, reconciliation and resync requests
+ * Choosing a sync source
  *
  * A source with a Primary neighbor gets writes that its target does not. A
  * resync from it only yields current data if another peer closes that gap.
@@ -1350,8 +1367,8 @@ static bool awaits_resync_from(const struct drbd_uuid_peer *peer)
  * May this disk become UpToDate because an UpToDate peer has the same UUID?
  *
  * The peer's UUIDs may predate the last generation of a diskless Primary. If a
- * connected Primary has another UUID, a resync is needed, even if that Primary
- * has got a good disk since.
+ * connected Primary has another UUID, a resync is needed, even if it has become
+ * UpToDate since. One with a worse disk only reports the UUID of that disk.
  */
 bool drbd_uuid_may_upgrade_disk(const struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env)
@@ -1394,12 +1411,6 @@ static bool usable_sync_source(const struct drbd_uuid_env *env, int self, int n,
  * happens for a target whose source was Outdated, unstable or weak while its
  * good peers stayed connected, nor for a Consistent disk whose peer did not yet
  * have the newer data when they compared.
- *
- * If that state lasts for a while, the caller sends P_UUIDS110 with
- * DRBD_UUID_FLAG_RESYNC and DRBD_UUID_FLAG_DISKLESS_PRIMARY and compares with
- * DRBD_COMPARE_DISKLESS_PRIMARY. It sets drbd_uuid_flag_input.settled, which
- * makes both nodes consider disk states if the UUIDs are equal. After an outdate
- * command, or with a reconciliation pending, it only asks for newer data.
  */
 int drbd_uuid_pick_source(const struct drbd_uuids *ids,
 			  const struct drbd_uuid_env *env, u64 two_primaries)
@@ -1421,7 +1432,7 @@ int drbd_uuid_pick_source(const struct drbd_uuids *ids,
 		if (!usable_sync_source(env, ids->self, n, two_primaries) ||
 		    drbd_uuid_report_pending(ids, env, n))
 			continue;
-		/* Next to a Primary, only a resync makes it UpToDate. */
+		/* A Consistent disk only asks a Primary, or for newer data. */
 		if (maybe_good && peer->role != DRBD_ROLE_PRIMARY &&
 		    !drbd_uuid_is_behind(ids, peer->uuids->current_uuid))
 			continue;

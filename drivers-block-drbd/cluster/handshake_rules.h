@@ -29,7 +29,7 @@ enum drbd_demotion {
 /* Input of the handshake for one volume */
 struct drbd_handshake {
 	struct drbd_uuid_compare_input c;
-	struct drbd_split_brain sb;	/* roles and bits are filled in later */
+	struct drbd_split_brain sb;	/* only the policies and quorum */
 	struct drbd_lost_primary lost;
 	enum drbd_asb rr_conflict;
 	enum drbd_node_role role;
@@ -37,14 +37,14 @@ struct drbd_handshake {
 	enum drbd_disk disk;		/* as sent, never Negotiating */
 	enum drbd_disk peer_disk;	/* as reported, never Negotiating */
 	enum drbd_disk own_disk;	/* actual; the peer cannot mirror it */
-	bool stable;
+	bool stable;			/* this node is */
 	bool peer_lags;			/* may lack writes completed here */
-	bool peer_forks;		/* see drbd_uuid_peer_forks() */
-	bool last_disk;			/* ours is the last UpToDate disk */
+	bool peer_forks;		/* diverged from an UpToDate peer */
+	bool last_disk;			/* see drbd_uuid_last_disk() */
 	bool attach;			/* the nodes are connected already */
-	bool dry_run;
-	bool two_primaries;
-	bool stonith;
+	bool dry_run;			/* connect --tentative on either node */
+	bool two_primaries;		/* allow-two-primaries */
+	bool stonith;			/* fencing resource-and-stonith */
 	bool weak_quorum;		/* the quorum is not a majority */
 	bool peer_left_behind;		/* see drbd_uuid_left_behind() */
 	enum drbd_demotion demotion;
@@ -55,7 +55,7 @@ struct drbd_handshake {
 /* Why connected nodes compare again */
 enum drbd_compare_kind {
 	DRBD_COMPARE_AFTER_UNSTABLE,	/* one of them became stable */
-	/* a diskless Primary has another generation; we ask for a resync */
+	/* we ask for a resync, with DRBD_UUID_FLAG_DISKLESS_PRIMARY */
 	DRBD_COMPARE_DISKLESS_PRIMARY,
 	DRBD_COMPARE_REQUESTED,		/* the peer asks, or offers one */
 };
@@ -64,7 +64,11 @@ enum drbd_compare_kind {
 struct drbd_compare_now {
 	struct drbd_uuid_decision d;
 	enum drbd_repl repl;	/* Off if there is nothing to do */
-	bool discharge;		/* reconciliation is no longer due */
+	/*
+	 * clear reconcile_owed, as the peer is UpToDate already; that only ends
+	 * the wait, and bits for writes that the peer may lack stay set
+	 */
+	bool discharge;
 	bool take_disk;		/* take the peer's disk state */
 	bool reconnect;		/* so that split-brain policies apply */
 	struct drbd_bitmap_todo bitmap;
@@ -86,9 +90,9 @@ void drbd_uuid_rewind_to_sent(struct drbd_got_stable_queue *qs,
 			      enum drbd_compare_kind kind,
 			      struct drbd_handshake *h);
 
-/* Actions returned by drbd_uuid_received(), for drbd_got_uuids() */
+/* Actions returned by drbd_uuid_received() */
 #define DRBD_RECV_ABORT_WEAK	BIT(0)	/* abort resync from weak node */
-#define DRBD_RECV_DROP		BIT(1)	/* disconnect, nothing else */
+#define DRBD_RECV_DROP		BIT(1)	/* 8.4: other data, disconnect */
 #define DRBD_RECV_SKIP_SYNC	BIT(2)	/* skip the initial sync */
 #define DRBD_RECV_NEW_CURRENT	BIT(3)	/* adopt the new UUID */
 #define DRBD_RECV_DETECT	BIT(4)	/* detect finished resyncs */
@@ -96,7 +100,7 @@ void drbd_uuid_rewind_to_sent(struct drbd_got_stable_queue *qs,
 #define DRBD_RECV_EXPOSE_LATER	BIT(6)	/* likewise, after the 2PC */
 #define DRBD_RECV_CANCEL_ROTATE	BIT(7)	/* cancel pending rotation */
 #define DRBD_RECV_RAISE_PEER	BIT(8)	/* peer's disk is UpToDate */
-#define DRBD_RECV_UNSTABLE	BIT(9)	/* its resync is unstable */
+#define DRBD_RECV_UNSTABLE	BIT(9)	/* our sync source is unstable */
 #define DRBD_RECV_REPLY		BIT(10)	/* reply RESYNC, compare */
 #define DRBD_RECV_REPLY_DISKS	BIT(11)	/* likewise, by disk states */
 #define DRBD_RECV_COMPARE	BIT(12)	/* compare now */
@@ -105,7 +109,7 @@ void drbd_uuid_rewind_to_sent(struct drbd_got_stable_queue *qs,
 /* Additional actions of drbd_uuid_received_current() */
 #define DRBD_RECV_GOT_CURRENT	BIT(14)	/* handshake: got UUIDs */
 #define DRBD_RECV_OUTDATE	BIT(15)	/* drbd_uuid_outdated_by() */
-#define DRBD_RECV_OUTDATE_CONNECT BIT(16) /* check on commit */
+#define DRBD_RECV_OUTDATE_CONNECT BIT(16) /* drbd_uuid_outdated_at_connect() */
 #define DRBD_RECV_DECLINE	BIT(18)	/* reply with our UUIDs */
 
 struct drbd_uuid_recv_ctx {
@@ -113,10 +117,10 @@ struct drbd_uuid_recv_ctx {
 	bool two_primaries;
 	bool twopc;			/* a two-phase commit is in progress */
 	bool stable_source;		/* see drbd_sync_stable_source() */
-	bool reconcile;			/* a reconciliation resync is armed */
+	bool reconcile;			/* a reconciliation is under way */
 	enum drbd_disk reported;	/* by the peer */
 	bool crashed;		/* we crashed or lost quorum as Primary */
-	u64 last;			/* the peer's current UUID so far */
+	u64 last;		/* the peer's current UUID before the packet */
 };
 
 struct drbd_new_current_result {
@@ -138,7 +142,6 @@ bool drbd_uuid_generations_tied(const struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, int from);
 bool drbd_uuid_rotation_crossed(const struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, int from);
-bool drbd_uuid_is_behind(const struct drbd_uuids *ids, u64 seen);
 bool drbd_uuid_outdated_by(const struct drbd_uuids *ids,
 			   const struct drbd_uuid_env *env, u64 seen);
 bool drbd_uuid_outdated_at_connect(const struct drbd_uuids *ids,

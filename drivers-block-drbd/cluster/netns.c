@@ -54,7 +54,7 @@ static int drbd_path_check_conflict(struct drbd_connection *conn,
 	return DRBD_NO_ERROR;
 }
 
-/* Check a new path for conflicts with all existing ones. */
+/* Check a new path for conflicts with existing ones in all namespaces. */
 static int drbd_path_check(const struct drbd_path_addrs *ends,
 			   const struct drbd_connection *own)
 {

@@ -87,8 +87,8 @@ struct drbd_resource *drbd_resource_create(const char *name,
 
 /*
  * @res must be marked unlinked and have no devices or connections. Drops the
- * list's reference and the module reference; module exit waits for the
- * remaining users, including the caller.
+ * list's reference and the module reference.
+ * Module exit waits for the remaining users, including the caller.
  */
 void drbd_resource_unlink(struct drbd_resource *res)
 {
@@ -229,8 +229,8 @@ struct drbd_connection *drbd_connection_create(struct drbd_resource *res,
 	init_completion(&conn->receiver_done);
 	complete_all(&conn->receiver_done);
 	INIT_WORK(&conn->ping_work, drbd_ping_work);
-	INIT_WORK(&conn->pong_work, drbd_ping_ack_work);
-	INIT_DELAYED_WORK(&conn->probe_work, drbd_twopc_ping_work);
+	INIT_WORK(&conn->pong_work, drbd_pong_work);
+	INIT_DELAYED_WORK(&conn->probe_work, drbd_probe_work);
 	INIT_DELAYED_WORK(&conn->connect_work, drbd_connect_work);
 	INIT_WORK(&conn->fence_work, drbd_fence_work);
 	err = drbd_outgoing_init(conn);
@@ -460,10 +460,12 @@ void drbd_device_stop(struct drbd_device *dev)
 	/* Peers could start requests until replication was turned off. */
 	wait_event(res->st.wait, !READ_ONCE(dev->requests));
 	flush_delayed_work(&dev->refused_work);
-	flush_work(&dev->ready_work);
+	/* It queues itself again when it fails a bio while others wait. */
+	while (flush_work(&dev->ready_work))
+		;
 	flush_work(&dev->unblock_work);
 	flush_work(&dev->discard_work);
-	/* A resync may wait for a helper, and the helper for res->conf. */
+	/* Not under res->conf, which a before-resync helper may wait for. */
 	drbd_for_each_connection(res, conn) {
 		pd = drbd_peer_device_find(conn, dev->volume);
 		if (!pd)

@@ -37,9 +37,9 @@ static bool drbd_reconcile_notify_volume(struct drbd_peer_device *pd,
 	weak = drbd_uuid_weak_nodes(&env, res->node_id);
 	current_uuid = pd->dev->uuids.current_uuid;
 	/*
-	 * Don't reply during a resync: we skip the comparison then, and the
-	 * peer must not make it later. Don't wait for an Outdated peer, which
-	 * cannot be a source and may not even know that Primary.
+	 * Don't reply during a resync: we start no reconciliation then, but the
+	 * peer would if the reply arrives after the end. Don't wait for an
+	 * Outdated peer, which cannot be a source and may not know the Primary.
 	 */
 	if (is_reply)
 		owed &= env.peer[node].repl == DRBD_R_ESTABLISHED;
@@ -222,7 +222,7 @@ static void drbd_reconcile_start(struct drbd_connection *conn,
 			continue;
 		pd->unreconciled = false;
 		if (what == DRBD_RECONCILE_CLEAR) {
-			/* A reconnect advances the dagtag without the data. */
+			/* Keep the bits: the peer may have skipped writes. */
 			if (conn->reconcile.gaps & primary)
 				pd->dev->synced |= peer;
 			continue;
@@ -427,13 +427,12 @@ int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag)
 	if (!drbd_peer_uuids_expected(conn, &connecting))
 		return 0;
 	from = drbd_connection_find(conn->res, lost);
-	if (from == conn)
+	if (connecting && from && from != conn)
+		drbd_handshake_note_lost_primary(conn, from, dagtag);
+	if (connecting || from == conn)
 		goto out;
-	if (connecting) {
-		if (from)
-			drbd_handshake_note_lost_primary(conn, from, dagtag);
-	} else if (!from || (!from->connects &&
-			     conn->reconcile.answered & drbd_node_mask(lost))) {
+	if (!from || (!from->connects &&
+		      conn->reconcile.answered & drbd_node_mask(lost))) {
 		drbd_reconcile_skip(conn);
 	} else if (drbd_confirm_node_lost(from, conn)) {
 		drbd_reconcile_reply(conn, from);

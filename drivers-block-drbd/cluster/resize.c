@@ -2,9 +2,9 @@
 /*
  * Size negotiation and resizing
  *
- * A device is as large as its smallest backing device allows. A node that has
- * missed a resize follows when it reconnects. A device also grows if a
- * handshake finds that all disks of the cluster have more space.
+ * A device is as large as its smallest backing device allows.
+ * A node that has missed a resize follows when it reconnects. A device also
+ * grows if a handshake finds that all disks of the cluster have more space.
  *
  * The resize command agrees on a new size by two-phase commit; each node then
  * resizes and resyncs the new area with the peers that the transaction assigns
@@ -399,6 +399,8 @@ static int drbd_sizes_follow_peer(struct drbd_peer_device *pd,
  * Protocols up to 101 have no transaction for a resize. On each P_SIZES both
  * nodes change to the largest size that the two disks and u_size allow, and a
  * node without a disk follows the other. Treat that size as the peer's c_size.
+ * A c_size of 0 only asks for a reply; like the offer of a diskless peer, it
+ * must not change the size of a node without a disk.
  */
 static void drbd_size_offer_84(struct size_exchange *x)
 {
@@ -678,12 +680,17 @@ int drbd_got_sizes(struct drbd_peer_device *pd,
 	struct drbd_resource *res = pd->dev->res;
 	unsigned int ms = 100 * READ_ONCE(res->opts.twopc_timeout);
 	int err = drbd_volume_check_limits(pd, sizes);
+	bool asked, crossed;
 
 	if (err)
 		return err;
 	spin_lock_irq(&res->st.lock);
 	pd->sizes = *sizes;
 	pd->sizes.dds_flags &= ~DRBD_SIZE_ASK_84;
+	asked = pd->sizes_asked;
+	crossed = asked && sizes->d_size &&
+		  disk_has_data(drbd_req_disk(pd->dev)) &&
+		  sizes->u_size != pd->dev->disk_conf.disk_size;
 	pd->sizes_valid = true;
 	spin_unlock_irq(&res->st.lock);
 	drbd_update_limits(pd->dev);
@@ -694,9 +701,19 @@ int drbd_got_sizes(struct drbd_peer_device *pd,
 				   msecs_to_jiffies(ms));
 	if (drbd_peer_repl(pd) == DRBD_R_OFF)
 		return 0;
+	/*
+	 * The reply to drbd_resize_ask_84() repeats its u_size. If two values
+	 * cross, the nodes would keep adopting each other's, and resizing.
+	 */
+	if (crossed) {
+		drbd_warn(pd, "concurrent resize on the peer; reconnecting\n");
+		return -EAGAIN;
+	}
 	err = drbd_sizes_evaluate_connected(pd, NULL);
-	WRITE_ONCE(pd->sizes_count, pd->sizes_count + 1);
-	wake_up_all(&res->st.wait);
+	if (asked) {
+		WRITE_ONCE(pd->sizes_asked, false);
+		wake_up_all(&res->st.wait);
+	}
 	return err;
 }
 
@@ -740,7 +757,8 @@ void drbd_resize_prepare_reply(struct drbd_resource *res, int volume,
 			local->rv = DRBD_SS_RESYNC_RUNNING;
 	}
 	spin_unlock_irq(&st->lock);
-	local->max_size = drbd_size_limit(disk, max);
+	local->max_size = disk >= DRBD_D_NEGOTIATING ? max :
+			  DRBD_TWOPC_SIZE_UNLIMITED;
 	if (dev)
 		drbd_device_put(dev);
 }
@@ -959,7 +977,7 @@ static int drbd_resize_check_parms(struct drbd_device *dev,
 	spin_unlock_irq(&dev->res->st.lock);
 	rv = drbd_resize_check(&resize);
 	kfree(peers);
-	/* The initiator may become the source for the new area. */
+	/* We may become the source of an UpToDate peer for the new area. */
 	if (!rv && stale)
 		return DRBD_SS_NO_UP_TO_DATE_DISK;
 	return rv ?: DRBD_NO_ERROR;
@@ -1056,30 +1074,33 @@ static int drbd_resize_twopc(struct drbd_cmd *cmd,
 }
 
 /*
- * Send P_SIZES with a c_size of 0, and wait for the reply. The peer knows both
- * disks then, so it resizes first. If that fails its disk, it only reports the
- * new disk state.
+ * Send P_SIZES with a c_size of 0, and wait until drbd_got_sizes() has applied
+ * the reply. The peer resizes before it replies. If it loses its disk over
+ * that, it sends P_STATE instead.
  */
 static int drbd_resize_ask_84(struct drbd_peer_device *pd, u64 user_size,
 			      unsigned int flags)
 {
 	struct drbd_states *st = &pd->dev->res->st;
-	unsigned int count = READ_ONCE(pd->sizes_count);
+	int rv = DRBD_SS_SUCCESS;
 
-	scoped_guard(spinlock_irq, &st->lock)
+	scoped_guard(spinlock_irq, &st->lock) {
 		pd->dev->disk_conf.disk_size = user_size;
+		pd->sizes_asked = true;
+	}
 	if (drbd_send_sizes(pd, flags | DRBD_SIZE_ASK_84))
-		return DRBD_SS_NEED_CONNECTION;
-	if (wait_event_interruptible(st->wait,
-				     READ_ONCE(pd->sizes_count) != count ||
-				     drbd_peer_repl(pd) == DRBD_R_OFF ||
-				     !disk_is_attached(pd->state.disk)))
-		return DRBD_ERR_INTR;
-	if (drbd_peer_repl(pd) == DRBD_R_OFF)
-		return DRBD_SS_NEED_CONNECTION;
-	if (READ_ONCE(pd->sizes_count) == count)
-		return DRBD_SS_CW_FAILED_BY_PEER;
-	return DRBD_SS_SUCCESS;
+		rv = DRBD_SS_NEED_CONNECTION;
+	else if (wait_event_interruptible(st->wait,
+					  !READ_ONCE(pd->sizes_asked) ||
+					  drbd_peer_repl(pd) == DRBD_R_OFF ||
+					  !disk_is_attached(pd->state.disk)))
+		rv = DRBD_ERR_INTR;
+	else if (drbd_peer_repl(pd) == DRBD_R_OFF)
+		rv = DRBD_SS_NEED_CONNECTION;
+	else if (READ_ONCE(pd->sizes_asked))
+		rv = DRBD_SS_CW_FAILED_BY_PEER;
+	WRITE_ONCE(pd->sizes_asked, false);
+	return rv;
 }
 
 static int drbd_resize_with_84(struct drbd_cmd *cmd,
@@ -1103,8 +1124,10 @@ static int drbd_resize_with_84(struct drbd_cmd *cmd,
 		}
 		if (r->user_size <= get_capacity(dev->disk))
 			return rv;
-		drbd_cmd_text(cmd, "the peer's disk has space for %llu KiB",
+		drbd_cmd_text(cmd,
+			      "the peer's disk has space for %llu KiB; the device may have grown to that",
 			      (u64)get_capacity(dev->disk) / 2);
+		/* Try to restore the configured size on both nodes. */
 		drbd_resize_ask_84(pd, old_user_size, r->flags);
 		return DRBD_ERR_DISK_TOO_SMALL;
 	}
@@ -1173,7 +1196,10 @@ int drbd_resize(struct drbd_cmd *cmd, const struct drbd_resize_parms *given)
 	}
 	r.own_max = drbd_volume_max_size_with(dev, layout);
 	rv = drbd_resize_check_parms(dev, parms, r.own_max);
-	/* The new log comes first, unless a shrink has to make room for it. */
+	/*
+	 * The new log comes first, unless a shrink has to make room for it. It
+	 * fits the old size too, and stays if the peers refuse.
+	 */
 	if (rv == DRBD_NO_ERROR && parms->al_given &&
 	    (!parms->size || r.own_max >= get_capacity(dev->disk)))
 		rv = drbd_resize_ret(cmd, drbd_resize_relayout_md(dev, parms));

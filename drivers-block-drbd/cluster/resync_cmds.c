@@ -3,7 +3,7 @@
  * Commands that start and pause resyncs
  *
  * Starting a resync with a connected peer is a cluster-wide state change.
- * Without a peer, invalidation only sets bits for the next connect.
+ * Otherwise, invalidation prepares a full resync for the next connect.
  * Starting an online verify is a cluster-wide state change too.
  */
 
@@ -88,7 +88,8 @@ static int drbd_invalidate_start_resync(struct drbd_cmd *cmd,
 	if (down_interruptible(&res->change))
 		return DRBD_ERR_INTR;
 	connects = READ_ONCE(pd->conn->connects);
-	rv = drbd_change_cluster(res, &own);
+	rv = target ? drbd_change_after_uuids(pd->dev, &own) :
+		      drbd_change_cluster(res, &own);
 	up(&res->change);
 	if (rv < DRBD_SS_SUCCESS) {
 		drbd_change_refused(res, &own, rv, cmd);
@@ -208,7 +209,7 @@ static int drbd_invalidate_disconnected(struct drbd_cmd *cmd,
 	chg.cause = "invalidate";
 	chg.verbose = true;
 	d = drbd_states_dev(st, dev->volume);
-	/* Otherwise a resync would start from an unrequested peer. */
+	/* A peer that has connected since would become our source unasked. */
 	for (c = 0; d >= 0 && c < st->s.nconn; c++) {
 		if (drbd_state_pd(&st->s, d, c)->old.repl >=
 		    DRBD_R_ESTABLISHED) {

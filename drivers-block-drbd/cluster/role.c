@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Role changes, openers and fencing
+ * Role changes
  *
  * A role change is a series of attempts; role_rules.c decides what to do after
  * each. It may have to wait for peers, disks or fencing, and lets other
@@ -63,7 +63,7 @@ static bool drbd_promote_state_settled(struct drbd_resource *res)
 	struct drbd_state_vector *s = &res->st.s;
 	unsigned int c, d;
 
-	/* With two nodes, there is no reconciliation. */
+	/* 8.4 has only two nodes, so there are no survivors to reconcile. */
 	if (drbd_resource_is_84(res))
 		return true;
 	guard(spinlock_irq)(&res->st.lock);
@@ -76,8 +76,9 @@ static bool drbd_promote_state_settled(struct drbd_resource *res)
 			consistent |= pd->old.disk == DRBD_D_CONSISTENT;
 			reconciling |= pd->old.reconcile_running;
 		}
-		if (res->try_up_to_date ||
-		    !drbd_promote_settled(s->dev[d].old.disk, consistent,
+		if (res->try_up_to_date)
+			return false;
+		if (!drbd_promote_settled(s->dev[d].old.disk, consistent,
 					  reconciling))
 			return false;
 	}
@@ -254,7 +255,7 @@ static enum drbd_rv drbd_try_set_role(struct drbd_resource *res,
 		own->flags |= DRBD_CHG_IGN_OPENERS;
 	if (down_interruptible(&res->change))
 		return DRBD_SS_INTERRUPTED;
-	if (role->unused && res->explicit_primary) {
+	if (role->auto_demote && res->explicit_primary) {
 		up(&res->change);
 		return DRBD_SS_NOTHING_TO_DO;
 	}
@@ -267,7 +268,7 @@ static enum drbd_rv drbd_try_set_role(struct drbd_resource *res,
 	if (role->force)
 		drbd_role_log_force(res, role);
 	if (role->primary) {
-		/* Otherwise the peers would not expect a forced new UUID. */
+		/* Peers expect a forced new UUID only with a forced disk. */
 		drbd_after_promote(res, role->raised);
 	} else {
 		/* Peers that missed the COMMIT learn the role from P_STATE. */
@@ -286,6 +287,7 @@ static bool drbd_demote_writes_drained(struct drbd_resource *res)
 
 	guard(spinlock_irq)(&res->st.lock);
 	done = list_empty(&res->writes);
+	/* While new writes are held back, wait for all admitted ones too. */
 	xa_for_each(&res->devices, volume, dev)
 		done &= !dev->suspended || !dev->in_flight[WRITE];
 	return done || drbd_state_suspended(&res->st.s, DRBD_OLD);
@@ -300,9 +302,15 @@ static bool drbd_role_prepare_attempt(struct drbd_resource *res, bool primary)
 		if (wait_event_interruptible(res->st.wait,
 					     drbd_demote_writes_drained(res)))
 			return false;
-		/* A sync source needs the peer ack before it becomes stable. */
+		/*
+		 * A peer that sees the demotion before the last peer ack has to
+		 * assume that the other nodes lack those writes. The demotion
+		 * uses the data stream and could overtake it, so wait for the
+		 * answer to a ping that follows it on the control stream.
+		 */
 		drbd_send_peer_ack(res);
-		return true;
+		flush_delayed_work(&res->peer_ack_work);
+		return drbd_ping_peers(res);
 	}
 	if (!drbd_ping_peers(res))
 		return false;
@@ -527,12 +535,12 @@ enum drbd_rv drbd_promote_for_open(struct drbd_resource *res, int *refused_by)
 }
 
 /*
- * Auto-demote after the last writer has closed. Signals are blocked: that
- * writer may just have been killed, which must not abort the demotion.
+ * Auto-demote after the last opener has closed. Signals are blocked: that
+ * process may just have been killed, which must not abort the demotion.
  */
 void drbd_demote_after_close(struct drbd_resource *res)
 {
-	struct drbd_role_change role = { .unused = true };
+	struct drbd_role_change role = { .auto_demote = true };
 	sigset_t all, old;
 	enum drbd_rv rv;
 	int refused_by;
@@ -658,7 +666,8 @@ void drbd_openers_report(struct drbd_resource *res, struct drbd_cmd *cmd)
  * Fencing of unreachable peers (the fence-peer helper)
  *
  * The helper may query this resource, so it runs without the locks that a query
- * takes. If the peer reconnects in the meantime, the result is ignored.
+ * takes. If the peer connects in the meantime, even briefly, the result is
+ * stale, and is ignored.
  */
 
 /* Sample the fencing inputs. Returns false if @conn is being deleted. */
@@ -739,8 +748,9 @@ static bool drbd_other_disks_exist(const struct drbd_state_dev *dev)
 }
 
 /*
- * Was a Consistent disk only waiting for the fenced peer? With an UpToDate peer
- * a promotion succeeds even so, but the disk would then get no writes.
+ * May a Consistent disk become UpToDate, now that the absent peer is fenced?
+ * If a connected peer is UpToDate, the promotion succeeds without forcing this
+ * disk, which would stay Consistent and miss the writes.
  */
 static bool drbd_fence_settles_disk(const struct drbd_state_vector *s,
 				    unsigned int d)
@@ -892,8 +902,9 @@ static bool drbd_fence_code_ok(int code, const struct drbd_fence_conn *fc)
  * it now, and return its exit code instead if that fails. An Outdated peer that
  * has left gracefully is spared, as it may be under maintenance.
  *
- * Such peers can also resync each other, and an Inconsistent disk cannot be
- * outdated. Each round fences at least one source, so it takes one per peer.
+ * Such peers can also resync each other, and the helper cannot outdate a disk
+ * that is still Inconsistent. So repeat it for those. A round outdates each one
+ * that has finished by then, hence as many rounds as peers are enough.
  */
 static int drbd_fence_sync_targets(struct drbd_connection *fenced,
 				   const struct drbd_fence_conn *fc, int code)

@@ -9,7 +9,8 @@
  * can force it.
  *
  * A request is therefore a sequence of attempts. Their number is bounded,
- * because two of the recovery steps could alternate forever.
+ * because two of the recovery steps could alternate forever. Attempts that meet
+ * a transient state do not count; they wait for the next state change.
  */
 
 #include <linux/errno.h>
@@ -170,10 +171,10 @@ enum drbd_disk drbd_promote_peer_disk(unsigned int flags, enum drbd_disk pdsk)
 }
 
 /*
- * Rules for open and close, including auto-promote and auto-demote
+ * Rules for opens, including auto-promote
  *
  * With auto-promote, opening a device for writing makes the node Primary, and
- * the last writer's close demotes it. An open can arrive during a two-phase
+ * the last close of any kind demotes it. An open can arrive during a two-phase
  * commit that relies on the device being closed, right after the Primary died,
  * or during boot before the peers have connected. A short wait is then better
  * than a failed mount. If the open does fail, the errno tells why.
@@ -303,9 +304,6 @@ bool drbd_auto_promote_may_retry(enum drbd_rv rv, bool may_improve)
  * promoted in another partition. The helper can reach it out of band, e.g.
  * through the cluster manager or by STONITH. Its exit code determines the disk
  * state assumed for the peer from then on.
- *
- * The state can change while the helper runs. If the peer connected in the
- * meantime, even briefly, the result is stale.
  */
 
 /* Exit codes of fence-peer */

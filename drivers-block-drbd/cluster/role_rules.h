@@ -28,11 +28,11 @@ enum drbd_role_step {
 /* Maximum failed attempts; DRBD_SS_IN_TRANSIENT_STATE does not count. */
 #define DRBD_ROLE_TRIES		4
 
-/* State of a role change; the caller sets the members before @flags */
+/* State of a role change; the caller sets the members above @flags */
 struct drbd_role_change {
 	bool primary;
 	bool force;
-	bool unused;		/* auto-demote; skip if promoted by command */
+	bool auto_demote;	/* skipped if promoted by a command */
 	bool unpinged;		/* first attempt, made without a ping */
 	unsigned int flags;	/* enum drbd_role_flags */
 	unsigned int tries;	/* failed attempts */

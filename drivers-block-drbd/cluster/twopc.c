@@ -2,15 +2,15 @@
 /*
  * Cluster-wide state changes (two-phase commit)
  *
- * Events come from admin commands, receivers, replies in softirq context,
- * timers and lost connections. The state machine handles one at a time under
- * the state lock, so it sees a consistent state, and returns a list of actions.
- * These may sleep and run under &drbd_cluster.mutex, so lists do not
- * interleave.
+ * The state machine handles one event at a time under the state lock, so it
+ * sees a consistent state, and returns a list of actions. These may sleep and
+ * run under &drbd_cluster.mutex, so lists do not interleave.
+ *
+ * Replies and lost connections are reported in atomic context, and deferred to
+ * a work item.
  *
  * Requests are handled directly by the receiver, because the packets after them
- * depend on the outcome. Events from atomic context are deferred to a work
- * item.
+ * depend on the outcome.
  */
 
 #include <linux/bitfield.h>
@@ -21,12 +21,12 @@
 
 #include "../meta/meta.h"
 #include "../net/net.h"
+#include "../resync/exchange_rules.h"
 #include "../state/flag_rules.h"
 #include "../state/log.h"
 #include "../state/trace.h"
 #include "../state/vector_rules.h"
 #include "cluster.h"
-#include "handshake_rules.h"
 #include "twopc_rules.h"
 
 /* Ping a peer that has not replied to a PREPARE within this time. */
@@ -56,7 +56,10 @@ struct twopc_followup {
 	unsigned int defer_ms;
 };
 
-/* Has a diskless peer seen newer data? @sure: see drbd_note_peer_ahead(). */
+/*
+ * Has a diskless peer exposed newer data than the local disk has?
+ * With @sure, only if &drbd_peer_device.ahead_of is our current generation.
+ */
 static bool drbd_device_behind_diskless_peer(struct drbd_device *dev, bool sure)
 {
 	struct drbd_states *st = &dev->res->st;
@@ -222,8 +225,10 @@ static bool twopc_is_repeated_connect(struct drbd_resource *res,
 }
 
 /*
- * Our vote can overtake the P_STATE that says we are Consistent. A Primary
- * without good data would write to this disk, which would not adopt its UUID.
+ * After the loss of a Primary, our disk is Consistent until an empty
+ * transaction has ended, but the initiator may still take it for UpToDate: our
+ * vote can overtake the P_STATE. If it has no good disk itself, it would become
+ * Primary and write to ours, which would not adopt its new current UUID.
  */
 static bool twopc_promotion_too_early(struct drbd_resource *res,
 				      const struct drbd_twopc_msg *msg)
@@ -266,7 +271,7 @@ static enum drbd_rv drbd_twopc_check_remote(struct drbd_resource *res,
 }
 
 /* An empty transaction has found no Primary that is out of our reach. */
-static void drbd_promote_consistent_disks(struct drbd_resource *res)
+static void drbd_confirm_consistent_disks(struct drbd_resource *res)
 {
 	struct drbd_states *st = &res->st;
 	unsigned int d;
@@ -282,7 +287,7 @@ static void drbd_promote_consistent_disks(struct drbd_resource *res)
 		    !drbd_uuid_equal(st->s.dev[d].current_uuid,
 				     st->s.dev[d].exposed_uuid))
 			continue;
-		/* The lost Primary may have gone on before we noticed. */
+		/* A diskless peer has seen later writes of a lost Primary. */
 		if (st->s.dev[d].new.disk == DRBD_D_CONSISTENT && dev &&
 		    drbd_device_behind_diskless_peer(dev, true))
 			continue;
@@ -332,7 +337,7 @@ static void drbd_outdate_indirect_peers(struct drbd_states *st, u64 far)
 	}
 }
 
-/* P_STATE carries the peer's role, but only if there are volumes. */
+/* Without volumes, the target of a connect tells its role only in its vote. */
 static void drbd_twopc_set_peer_role(struct drbd_states *st, int peer,
 				     u64 primary_nodes)
 {
@@ -392,10 +397,13 @@ static void drbd_twopc_propose(struct drbd_resource *res,
 	if (apply->outdate)
 		drbd_state_outdate_weak_disks(&st->s);
 	else if (apply->confirm)
-		drbd_promote_consistent_disks(res);
+		drbd_confirm_consistent_disks(res);
 }
 
-/* After a split: if we kept quorum, the nodes in @departed cannot have it. */
+/*
+ * A disconnect has split the cluster. If we have kept quorum, the nodes on the
+ * other side, @departed, cannot have it, and no longer count as members.
+ */
 static void drbd_twopc_drop_departed(struct drbd_states *st, u64 departed)
 {
 	struct drbd_change chg;
@@ -411,11 +419,11 @@ static void drbd_twopc_drop_departed(struct drbd_states *st, u64 departed)
 }
 
 /*
- * The peer has begun a verify or resync on our COMMIT, but we could not. It
- * would wait forever, as no P_STATE undoes that.
+ * Our COMMIT has changed the peer's replication state, but our own change has
+ * failed. The peer would wait for us forever; only a reconnect undoes that.
  */
-static void drbd_twopc_undo_repl(struct drbd_resource *res,
-				 const struct drbd_twopc_msg *msg)
+static void drbd_twopc_drop_target(struct drbd_resource *res,
+				   const struct drbd_twopc_msg *msg)
 {
 	struct drbd_connection *conn;
 
@@ -479,15 +487,13 @@ drbd_twopc_commit_local(struct drbd_resource *res,
 				     chg.why.text[0] ? ": " : "", chg.why.text);
 	if (rv >= DRBD_SS_SUCCESS)
 		drbd_handshake_applied(res);
-	else if (apply->initiator)
-		drbd_twopc_undo_repl(res, msg);
+	if (rv < DRBD_SS_SUCCESS && apply->initiator)
+		drbd_twopc_drop_target(res, msg);
 	if (rv >= DRBD_SS_SUCCESS && apply->departed)
 		drbd_twopc_drop_departed(&res->st, apply->departed);
 	drbd_md_sync_all(res);
-	/*
-	 * Report a recovered disk before the COMMIT, or a peer would recover as
-	 * well. Report a failed change too, as the peers may have applied it.
-	 */
+	/* The peers may have applied a change that has failed here. */
+	/* Also report a recovered disk before COMMIT, or they recover too. */
 	if (recovers || rv < DRBD_SS_SUCCESS)
 		drbd_role_send_to_peers(res, false);
 	return rv == DRBD_SS_NOTHING_TO_DO ? DRBD_SS_SUCCESS : rv;
@@ -521,7 +527,6 @@ static u64 drbd_twopc_send_to_nodes(struct drbd_resource *res, u64 nodes,
 /*
  * On a graceful disconnect, the peer closes its streams as soon as it has the
  * COMMIT, possibly before we have applied it. That is not a network failure.
- * Only the active transaction may set or clear the flag.
  */
 static void drbd_twopc_peer_leaves(struct drbd_connection *conn)
 {
@@ -830,7 +835,8 @@ void drbd_cluster_packet(struct drbd_connection *conn,
 	}
 	/*
 	 * Nodes that have lost us outdate their disks if our reply says that we
-	 * have access to UpToDate data. Ping first: that data may be theirs.
+	 * have access to UpToDate data. That data may be on those very disks if
+	 * we have not noticed the loss yet, so ping first.
 	 */
 	if (msg->cmd == DRBD_TWOPC_PREPARE && !msg->resize &&
 	    drbd_primary_depends_on_peers(res))
@@ -863,7 +869,10 @@ void drbd_cluster_packet(struct drbd_connection *conn,
 	} while (f.defer);
 }
 
-/* An 8.4 peer may take our Outdated disk for UpToDate, and rely on it. */
+/*
+ * Validate a request. The sanitize_state() of 8.4 turns a connected Outdated
+ * disk into UpToDate, so a diskless peer may ask for a promotion without data.
+ */
 static enum drbd_rv drbd_check_request_84(struct drbd_connection *conn,
 					  const struct drbd_twopc_msg *msg)
 {
@@ -980,8 +989,8 @@ void drbd_cluster_wait_connected(struct drbd_connection *conn)
 }
 
 /*
- * Queue a reply for processing: YES, NO or RETRY in @msg, or, unless 0, the
- * result of an 8.4 peer in @rv_84. Any context.
+ * Queue the YES, NO or RETRY in @msg for processing. Any context.
+ * Unless @rv_84 is 0, it is the result from an 8.4 peer, and replaces @msg.
  */
 void drbd_cluster_reply(struct drbd_connection *conn,
 			const struct drbd_twopc_msg *msg, enum drbd_rv rv_84)
@@ -1209,7 +1218,7 @@ static enum drbd_rv drbd_twopc_commit_alone(struct drbd_resource *res,
 {
 	res->st.s.new.members = drbd_node_mask(res->node_id);
 	own->modify(res, own, true);
-	drbd_promote_consistent_disks(res);
+	drbd_confirm_consistent_disks(res);
 	chg->flags |= DRBD_CHG_FORCE_RECALC;
 	return drbd_change_end(chg);
 }
@@ -1278,6 +1287,7 @@ static bool drbd_twopc_start_attempt(struct drbd_resource *res,
 	trace_drbd_twopc_begin(res, tid, &own->req);
 	drbd_twopc_start(&cl->tp, &env, &own->req, rv, tid, &cl->acts);
 	drbd_change_cancel(&chg);
+	/* Not earlier: the end of another transaction would clear the flag. */
 	if (cw.kind == DRBD_CW_DISCONNECT &&
 	    drbd_twopc_active(&cl->tp).initiator == res->node_id)
 		twopc_call_on_conn(res, cw.target, drbd_twopc_peer_leaves);

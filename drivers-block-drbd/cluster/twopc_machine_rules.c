@@ -3,24 +3,24 @@
  * State machine of the two-phase commit
  *
  * A cluster-wide state change (role, connection, disk) must be valid on every
- * node and happen on all or none. The initiator sends PREPARE and then COMMIT
- * or ABORT. The cluster need not be fully connected, so nodes forward PREPARE
- * to neighbors that have not been reached yet and collect their replies before
+ * reachable node. The initiator asks them with PREPARE, and then tells them the
+ * outcome with COMMIT or ABORT.
+ *
+ * Nothing here blocks. A slow step, such as applying the change, is an action
+ * with a completion call, and the transaction stays active until then.
+ *
+ * The cluster need not be fully connected, so nodes forward PREPARE to
+ * neighbors that have not been reached yet and collect their replies before
  * replying themselves. With redundant paths a node can get PREPARE from several
- * parents. It replies to all of them and stays prepared as long as one of them
- * can still deliver the outcome.
+ * parents, and replies to all of them.
  *
  * A node that loses its last parent cannot learn the outcome. It drops the
  * transaction and sends an ABORT addressed to all nodes. Such an ABORT says
- * nothing about the initiator's decision and only counts as the loss of its
- * sender: a node with another parent keeps waiting, and one that is not the
- * sender's child ignores it. Treated as a real ABORT, it could overtake a
- * COMMIT on another path, and the nodes would disagree. An initiator that gets
- * it before it has decided aborts the attempt.
- *
- * Nothing here blocks. Slow steps (checking, applying, waiting for readers) are
- * actions with a completion call, and the transaction stays active until then.
- * Late check results and timers are recognized by their tid.
+ * nothing about the initiator's decision, so other participants only count it
+ * as the loss of its sender, if that is one of their parents. Treated as a real
+ * ABORT, it could overtake a COMMIT on another path, and the nodes would
+ * disagree. An initiator that gets it before it has decided aborts the attempt.
+ * Nodes that are left as each other's parents wait for twopc-timeout.
  */
 
 #include <linux/bitops.h>
@@ -116,11 +116,7 @@ void drbd_twopc_init(struct drbd_twopc *tp, int me)
 	tp->me = me;
 }
 
-/*
- * The active transaction; its initiator is DRBD_NO_NODE if there is none. While
- * one is active, a closed device must not be opened, as a peer may rely on it
- * being closed.
- */
+/* The active transaction; its initiator is DRBD_NO_NODE if there is none. */
 struct drbd_twopc_id drbd_twopc_active(const struct drbd_twopc *tp)
 {
 	struct drbd_twopc_id id = { .initiator = DRBD_NO_NODE };
@@ -159,16 +155,18 @@ bool drbd_twopc_connects(const struct drbd_twopc *tp, int peer)
 /*
  * The initiator
  *
- * An attempt fails as a whole if a node is busy, a connection is lost, or a
- * lower node id takes priority. It is then retried with a new tid after a
- * random delay. A lost connection fails the attempt even if that node had
- * agreed, since it drops the transaction and could not be told the outcome.
+ * An attempt fails as a whole if a node is busy. It is then retried with a new
+ * tid after a random delay.
  *
- * A connect that gets RETRY waits, in DRBD_TWOPC_DRAINING, for the rest of the
- * peer's handshake packets, which may tell why. A peer that is busy sends none,
- * and meanwhile no other transaction can run, so the first attempts wait only
- * briefly. If the packets did not come, the next attempt is delayed by
- * ping-timeout, or it could mistake them for its own.
+ * Until all votes are in, a lost neighbor also fails the attempt, even one that
+ * had agreed, as it could not be told the outcome.
+ *
+ * Handshake packets carry no tid. So a connect that has to be retried first
+ * waits, in DRBD_TWOPC_DRAINING, for the rest of the target's packets, or the
+ * next attempt could take them for its own. But a busy target sends none, and
+ * meanwhile no other transaction can run. With no_retry, the first attempts
+ * thus wait only briefly, and if the packets have not come, DRBD_TWOPC_DONE
+ * tells the caller to delay the next one by ping-timeout.
  */
 
 #define DRAIN_MIN_MS	10U
@@ -189,11 +187,11 @@ static void twopc_finish(struct drbd_twopc *tp,
 					      DRBD_NO_NODE;
 		action->rv = rv;
 	}
-	if (again && tp->no_retry && tp->votes.hs_needed)
-		action->ms = tp->votes.hs_complete ? 0 : env->ping_timeout * 100;
-	else if (again)
+	if (again)
 		action->ms = drbd_twopc_backoff_ms(env->retry_timeout,
 						   connections, tp->attempt);
+	if (again && tp->no_retry && tp->votes.hs_needed)
+		action->ms = tp->votes.hs_complete ? 0 : env->ping_timeout * 100;
 	twopc_end(tp, acts);
 }
 
@@ -289,8 +287,9 @@ static enum drbd_rv twopc_final_check(struct drbd_twopc *tp,
 		return DRBD_SS_NO_UP_TO_DATE_DISK;
 	/*
 	 * The votes may have counted on a disk that has failed since. Ask
-	 * again, or the COMMIT could outdate the last good one. If the target
-	 * was lost since its vote, this node would not outdate itself.
+	 * again, or the COMMIT could outdate the last good one. Nor commit if
+	 * the target was lost since its vote: with the connection already gone,
+	 * applying the disconnect would not outdate our disk.
 	 */
 	if (drbd_twopc_is_disconnect(&tp->msg) &&
 	    (env->good_disks < tp->good_disks ||
@@ -352,13 +351,19 @@ static void twopc_initiator_apply(struct drbd_twopc *tp,
 		far = twopc_far_primaries(&tp->end, near);
 		apply->confirm = drbd_twopc_is_empty(msg) &&
 				 (!far || apply->primary_nodes & me);
-		/* A Primary lost since its vote may have counted on us. */
+		/*
+		 * A Primary that was our neighbor when it voted, and was lost
+		 * since, may have claimed access to data because of our disk.
+		 */
 		if (!drbd_twopc_is_disconnect(msg))
 			far &= ~tp->votes.asked;
 		apply->far_primary = far;
 		apply->outdate = far && !(apply->primary_nodes & me);
 	}
-	/* If a neighbor was lost, the nodes behind it may get no COMMIT. */
+	/*
+	 * The far nodes outdate themselves when they get the COMMIT. Do not
+	 * rely on that if a neighbor that should forward it was lost.
+	 */
 	if (drbd_twopc_role_value(msg) == DRBD_ROLE_PRIMARY &&
 	    !(tp->neighbors & ~near))
 		apply->far_nodes = reachable & ~near;
@@ -366,7 +371,14 @@ static void twopc_initiator_apply(struct drbd_twopc *tp,
 	tp->state = DRBD_TWOPC_APPLYING;
 }
 
-/* Build COMMIT; a disconnect that splits the cluster needs one per side. */
+/*
+ * Build COMMIT; a disconnect that splits the cluster needs one per side.
+ *
+ * A node outdates its disks if COMMIT names a Primary that is not its neighbor.
+ * A Primary without data should not cause that. DRBD_TWOPC_PRI_INCAPABLE covers
+ * all Primaries, so if others have data, a promotion leaves it out instead.
+ * Other transactions still name it then, unless it is their initiator.
+ */
 static u64 twopc_build_commit(struct drbd_twopc *tp)
 {
 	u64 reachable = tp->reply.reachable_nodes;
@@ -376,9 +388,7 @@ static u64 twopc_build_commit(struct drbd_twopc *tp)
 	tp->end.primary_nodes = tp->reply.primary_nodes;
 	if (tp->reply.primary_nodes && !tp->reply.weak_nodes)
 		tp->end.flags |= DRBD_TWOPC_PRI_INCAPABLE;
-	/* A Primary without data must not outdate the disks we rely on. */
-	else if (drbd_twopc_role_value(&tp->msg) == DRBD_ROLE_PRIMARY &&
-		 !drbd_twopc_is_connect(&tp->msg))
+	else if (drbd_twopc_role_value(&tp->msg) == DRBD_ROLE_PRIMARY)
 		tp->end.primary_nodes &= ~tp->reply.incapable;
 	if (drbd_twopc_is_disconnect(&tp->msg) &&
 	    !(reachable & target_reachable)) {
@@ -419,7 +429,7 @@ static void twopc_commit(struct drbd_twopc *tp,
 		twopc_abort(tp, env, rv, acts);
 		return;
 	}
-	/* Without data, don't outdate the disks that serve another Primary. */
+	/* Another Primary has data and we do not; see twopc_build_commit(). */
 	if (tp->reply.weak_nodes && !twopc_has_data_access(tp, env))
 		tp->reply.primary_nodes &= ~me;
 	reachable = twopc_build_commit(tp);
@@ -455,15 +465,14 @@ static void twopc_initiator_evaluate(struct drbd_twopc *tp,
 	if (!drbd_twopc_ready(&tp->votes))
 		return;
 	tp->rv = drbd_twopc_verdict(&tp->votes);
-	if (!more || !ms) {
-		twopc_initiator_decide(tp, env, tp->rv, acts);
+	if (more && ms) {
+		tp->state = DRBD_TWOPC_DRAINING;
+		if (tp->no_retry)
+			ms = min(ms, DRAIN_MIN_MS << min(tp->attempt / 2, 12U));
+		twopc_add_timer(acts, DRBD_TWOPC_TIMER_MAIN, ms);
 		return;
 	}
-	tp->state = DRBD_TWOPC_DRAINING;
-	/* Only with no_retry does twopc_finish() delay the next attempt. */
-	if (tp->no_retry)
-		ms = min(ms, DRAIN_MIN_MS << min(tp->attempt / 2, 12U));
-	twopc_add_timer(acts, DRBD_TWOPC_TIMER_MAIN, ms);
+	twopc_initiator_decide(tp, env, tp->rv, acts);
 }
 
 /* Abort in favor of another transaction, unless already decided. */
@@ -595,7 +604,7 @@ static void twopc_84_send_request(struct drbd_twopc *tp,
 {
 	struct drbd_twopc_action *action;
 
-	tp->verdict_first = true;
+	tp->verdict_first = true;	/* no COMMIT after the local change */
 	if (drbd_twopc_is_empty(&tp->msg)) {
 		twopc_initiator_apply(tp, env, tp->reply.reachable_nodes, acts);
 		return;
@@ -620,7 +629,7 @@ void drbd_twopc_84_replied(struct drbd_twopc *tp,
 	acts->n = 0;
 	if (tp->state != DRBD_TWOPC_PREPARING_84 || !(tp->votes.asked & node))
 		return;
-	tp->gone = node;
+	tp->gone = node;	/* send it no ABORT */
 	if (rv >= DRBD_SS_SUCCESS) {
 		twopc_initiator_apply(tp, env, tp->reply.reachable_nodes, acts);
 	} else if (rv == DRBD_SS_CONCURRENT_ST_CHG) {
@@ -632,12 +641,12 @@ void drbd_twopc_84_replied(struct drbd_twopc *tp,
 }
 
 /*
- * Initiate @req and increment its attempt count. @rv is the result of checking
- * it locally, under the same lock; @tid is random and not 0.
+ * Initiate @req. @rv is the result of checking it locally, under the same lock;
+ * @tid is random and not 0.
  *
  * The attempt ends with DRBD_TWOPC_DONE, or with DRBD_TWOPC_WAIT or
  * DRBD_TWOPC_BACK_OFF, after which the caller revalidates and calls again with
- * a new @tid. Connecting to an 8.4 peer needs no transaction.
+ * a new @tid.
  */
 void drbd_twopc_start(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 		      struct drbd_twopc_request *req, enum drbd_rv rv, u32 tid,
@@ -714,14 +723,13 @@ void drbd_twopc_interrupt(struct drbd_twopc *tp,
  * The participant
  *
  * A participant validates the change, forwards PREPARE and replies for its
- * whole subtree. It then stays prepared until the outcome arrives, no parent is
- * left to deliver it, or the transaction times out.
+ * whole subtree. It then stays prepared and waits for the outcome.
  *
  * With redundant paths, a PREPARE can arrive after the outcome has come over
  * another path. Treated as new, it would block the node needlessly or apply the
- * change twice. So finished transactions are remembered, and the outcome is
- * sent to all nodes that got the PREPARE, not only to those in its own
- * nodes_to_reach.
+ * change twice. So finished transactions are remembered. Likewise, the outcome
+ * may come with another nodes_to_reach than the PREPARE did, so it also goes to
+ * the nodes that the PREPARE was forwarded to.
  */
 
 /* Timeout extension while the local check is still running */
@@ -859,9 +867,9 @@ static void twopc_init_reply(struct drbd_twopc *tp,
 
 	/*
 	 * As in DRBD 9.3, every participant replies as if it were the target of
-	 * a connect or disconnect. So a far Primary does not report the
-	 * initiator of a connect as weak, which may then pass for a common
-	 * neighbor of two Primaries.
+	 * a connect or disconnect. This is inexact: a Primary that is not a
+	 * neighbor of the initiator of a connect does not report it as weak, so
+	 * drbd_twopc_check_primaries() may take it for a server.
 	 */
 	reply->reachable_nodes =
 		twopc_neighbors(tp, env, tp->msg.initiator) | me;
@@ -888,13 +896,30 @@ static void twopc_forward_prepare(struct drbd_twopc *tp,
 	twopc_add_send(acts, tp->votes.asked, &tp->msg);
 }
 
+/*
+ * A diskless Primary relies on our quorum, and resumes I/O when its empty
+ * transaction commits. If we have just lost quorum, our YES on the control
+ * stream could overtake the P_STATE that says so. The state worker sends that
+ * packet (effects_pending) and then schedules our own empty transaction
+ * (empty_pending), which follows it on the data stream. Wait for both.
+ */
+static bool twopc_vote_too_early(const struct drbd_twopc_env *env,
+				 const struct drbd_twopc_msg *msg)
+{
+	return (env->empty_pending || env->effects_pending) &&
+	       !env->quorate && env->have_disk && !env->primary &&
+	       drbd_twopc_is_empty(msg) &&
+	       env->primary_peers & drbd_node_mask(msg->initiator);
+}
+
 static void twopc_check_done(struct drbd_twopc *tp,
 			     const struct drbd_twopc_env *env,
 			     const struct drbd_twopc_local *local,
 			     struct drbd_twopc_actions *acts)
 {
 	twopc_stop_reader_timer(tp, acts);
-	if (local->rv == DRBD_SS_IN_TRANSIENT_STATE) {
+	if (local->rv == DRBD_SS_IN_TRANSIENT_STATE ||
+	    twopc_vote_too_early(env, &tp->msg)) {
 		twopc_reply_to_parents(tp, DRBD_TWOPC_RETRY, acts);
 		return;
 	}
@@ -909,15 +934,19 @@ static void twopc_check_done(struct drbd_twopc *tp,
 }
 
 /*
- * Completes DRBD_TWOPC_CHECK. If only readers prevent the change, wait for them
- * to close the device; the caller repeats the check after each close.
+ * Completes DRBD_TWOPC_CHECK, unless transaction @tid has ended meanwhile.
+ * If only readers prevent the change, wait for them to close the device; the
+ * caller repeats the check after each close.
  */
 void drbd_twopc_check_done(struct drbd_twopc *tp,
 			   const struct drbd_twopc_env *env, u32 tid,
 			   const struct drbd_twopc_local *local,
 			   struct drbd_twopc_actions *acts)
 {
-	/* A Secondary only needs good data while it has read-only openers. */
+	/*
+	 * A Secondary needs good data for its readers. A full resync from a bad
+	 * disk gets the same error, but its initiator normally refuses that.
+	 */
 	bool reader =
 		local->rv == DRBD_SS_PRIMARY_READER ||
 		(local->rv == DRBD_SS_NO_UP_TO_DATE_DISK && !env->primary);
@@ -925,16 +954,15 @@ void drbd_twopc_check_done(struct drbd_twopc *tp,
 	acts->n = 0;
 	if (tp->state != DRBD_TWOPC_CHECKING || tp->msg.tid != tid)
 		return;
-	if (!reader || !env->auto_promote_timeout) {
-		twopc_check_done(tp, env, local, acts);
+	if (reader && env->auto_promote_timeout) {
+		tp->rv = local->rv;
+		if (!tp->readers_waited)
+			twopc_add_timer(acts, DRBD_TWOPC_TIMER_READERS,
+					env->auto_promote_timeout * 100);
+		tp->readers_waited = true;
 		return;
 	}
-	tp->rv = local->rv;
-	if (tp->readers_waited)
-		return;
-	tp->readers_waited = true;
-	twopc_add_timer(acts, DRBD_TWOPC_TIMER_READERS,
-			env->auto_promote_timeout * 100);
+	twopc_check_done(tp, env, local, acts);
 }
 
 static void twopc_join(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
@@ -968,9 +996,10 @@ static void twopc_join(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
  * The same PREPARE crossed ours or came over a slower path. Its sender has
  * agreed, or it would not have forwarded it.
  *
- * A sender that has not got our PREPARE waits for our reply, and we may be
- * waiting for it by way of other nodes. So it gets YES at once. The complete
- * result still reaches the initiator through our first parent.
+ * If we have forwarded the PREPARE, but not to the sender, we may be waiting
+ * for the sender by way of other nodes while it waits for us. So it gets YES at
+ * once, unless it is the initiator. The complete result still reaches the
+ * initiator through our first parent.
  */
 static void twopc_duplicate_prepare(struct drbd_twopc *tp, int from,
 				    struct drbd_twopc_actions *acts)
@@ -1011,22 +1040,6 @@ static void twopc_defer_prepare(int from, const struct drbd_twopc_msg *msg,
 		twopc_add_action(acts, DRBD_TWOPC_DEFER)->ms = ms;
 }
 
-/*
- * A diskless Primary relies on our quorum, and resumes I/O after an empty
- * transaction. Our vote could overtake the P_STATE that reports the loss of
- * quorum. Our own empty transaction follows that packet, so it goes first.
- * The one for a lost peer is queued with the state change and may run earlier,
- * but another one becomes due when the state worker has sent the packet.
- */
-static bool twopc_vote_too_early(const struct drbd_twopc_env *env,
-				 const struct drbd_twopc_msg *msg)
-{
-	return (env->empty_pending || env->effects_pending) &&
-	       !env->quorate && env->have_disk && !env->primary &&
-	       drbd_twopc_is_empty(msg) &&
-	       env->primary_peers & drbd_node_mask(msg->initiator);
-}
-
 static void twopc_participant_prepare(struct drbd_twopc *tp,
 				      const struct drbd_twopc_env *env,
 				      int from,
@@ -1061,11 +1074,11 @@ static void twopc_participant_prepare(struct drbd_twopc *tp,
 		twopc_initiator_yield(tp, env, acts);
 		if (tp->state == DRBD_TWOPC_IDLE)
 			twopc_join(tp, env, from, msg, acts);
-		else
+		else	/* for 1.5 times ping-timeout */
 			twopc_defer_prepare(from, msg, waited,
 					    env->ping_timeout * 150, acts);
 		break;
-	case DRBD_TWOPC_ORDER_WAIT:
+	case DRBD_TWOPC_ORDER_WAIT:	/* for 1/20 of twopc-timeout */
 		twopc_defer_prepare(from, msg, waited, env->twopc_timeout * 5,
 				    acts);
 		break;
@@ -1107,9 +1120,10 @@ static bool twopc_may_break_tie(const struct drbd_twopc_env *env, u64 nodes)
 }
 
 /*
- * A disconnect that splits the cluster. The initiator's side computes quorum
- * with the old members, so with half of the voters it loses quorum unless it
- * has the tiebreakers. If it cannot have them, the target's side drops those
+ * If a disconnect splits the cluster, at most one side may drop the other from
+ * its members before it computes quorum, or both halves could have it. The
+ * initiator's side does not, so with half of the voters it loses quorum unless
+ * it has the tiebreakers. If it cannot have them, the target's side drops those
  * members at once and keeps quorum with the other half.
  */
 static void twopc_split_members(const struct drbd_twopc *tp,
@@ -1136,14 +1150,18 @@ static void twopc_prepare_apply(const struct drbd_twopc *tp,
 				struct drbd_twopc_apply *apply)
 {
 	const struct drbd_twopc_msg *msg = &tp->msg, *end = &tp->end;
-	bool far = tp->scope == DRBD_TWOPC_NOT_LOCAL;
+	bool bystander = tp->scope == DRBD_TWOPC_NOT_LOCAL;
 	bool empty = drbd_twopc_is_empty(msg);
 	bool incapable = end->flags & DRBD_TWOPC_PRI_INCAPABLE;
-	/* Take over the reachable nodes only in a partition with quorum. */
+	/*
+	 * Like DRBD 9.3, keep the members in a partition without quorum. That
+	 * an initiator shrinks them gives it no quorum: voters that are not
+	 * members are only discounted by a node that has quorum already.
+	 */
 	bool believe = end->flags & DRBD_TWOPC_HAS_REACHABLE &&
 		       (env->quorate || env->peer_quorate);
-	u64 near = far ? env->connected :
-			 twopc_neighbors(tp, env, msg->initiator);
+	u64 near = bystander ? env->connected :
+			       twopc_neighbors(tp, env, msg->initiator);
 	const u64 *reachable = believe ? &end->reachable_nodes : NULL;
 	u64 initiator = drbd_node_mask(msg->initiator);
 	u64 joining = twopc_kept_members(env, msg);
@@ -1164,18 +1182,21 @@ static void twopc_prepare_apply(const struct drbd_twopc *tp,
 		return;
 	}
 	/*
-	 * A Primary that is not our neighbor outdates us, in two cases only by
-	 * its own transaction. If we have just lost a peer, it may have voted
-	 * before it knew, so our empty transaction decides. And of two
-	 * Primaries that have lost each other, the first to commit wins.
+	 * A Primary that is not our neighbor outdates us. In two cases, only if
+	 * it is the initiator. If our own empty transaction is due, we may have
+	 * just lost that Primary, and it may have counted on our disk when it
+	 * voted; that transaction will ask it again. And if we are Primary too,
+	 * both run such a transaction, and the first to commit wins. But none
+	 * follows a connect, so there each of the two outdates itself.
 	 */
 	primaries = twopc_far_primaries(end, near | drbd_node_mask(tp->me));
 	apply->far_primary = primaries;
 	if (env->primary ? !drbd_twopc_is_connect(msg) : env->empty_pending)
 		primaries &= initiator;
 	apply->outdate = primaries;
-	apply->peer_outdated = far && empty && env->primary && !incapable &&
-			       !(apply->primary_nodes & initiator);
+	/* The initiator outdates itself, as we are a far Primary to it. */
+	apply->peer_outdated = bystander && empty && env->primary &&
+			       !incapable && !(end->primary_nodes & initiator);
 }
 
 static void twopc_participant_commit(struct drbd_twopc *tp,
@@ -1373,9 +1394,8 @@ void drbd_twopc_packet(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 }
 
 /*
- * PREPARE could not be sent to @nodes, which then do not count as asked. If the
- * target of the change is among them, an initiator aborts. A resize is
- * retried, because every reachable node must report its maximum size.
+ * PREPARE could not be sent to @nodes. The attempt fails, or they would count
+ * as reachable. It is retried, unless an initiator could not ask its target.
  */
 void drbd_twopc_send_failed(struct drbd_twopc *tp,
 			    const struct drbd_twopc_env *env, u64 nodes,
@@ -1386,8 +1406,7 @@ void drbd_twopc_send_failed(struct drbd_twopc *tp,
 	    tp->state != DRBD_TWOPC_COLLECTING)
 		return;
 	tp->votes.asked &= ~nodes;
-	if (tp->msg.resize)
-		tp->votes.retry |= nodes;
+	tp->votes.retry |= nodes;
 	if (tp->state == DRBD_TWOPC_COLLECTING)
 		twopc_participant_evaluate(tp, acts);
 	else if (tp->msg.target != DRBD_NO_NODE &&
@@ -1415,7 +1434,7 @@ void drbd_twopc_handshake_progress(struct drbd_twopc *tp,
 	} else if (tp->state == DRBD_TWOPC_DRAINING && hs->complete) {
 		twopc_initiator_decide(tp, env, tp->rv, acts);
 	} else if (tp->state == DRBD_TWOPC_COLLECTING) {
-		/* It may have shown that this Primary's data is stale. */
+		/* The peer's UUIDs may have shown that our data is stale. */
 		if (!env->data_access)
 			tp->own_weak = 0;
 		twopc_participant_evaluate(tp, acts);
@@ -1436,9 +1455,10 @@ void drbd_twopc_applied(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 			twopc_forward_commit(tp, env, acts);
 		twopc_record_done(tp, &tp->msg, DRBD_TWOPC_YES);
 		twopc_end(tp, acts);
-	} else if (tp->state != DRBD_TWOPC_APPLYING) {
+	}
+	if (tp->state != DRBD_TWOPC_APPLYING)
 		return;
-	} else if (tp->verdict_first) {
+	if (tp->verdict_first) {
 		twopc_finish(tp, env, rv, acts);
 	} else if (rv < DRBD_SS_SUCCESS) {
 		twopc_abort(tp, env, rv, acts);

@@ -2,9 +2,9 @@
 /*
  * Stateless rules of the two-phase commit
  *
- * A node takes part in one transaction at a time, and can only abort one that
- * it initiated. Priority (the lower node id) therefore only applies when a
- * node's own attempt meets another one. Otherwise, another initiator's later
+ * A node takes part in one transaction at a time, and only its initiator
+ * decides the outcome. Priority (the lower node id) therefore only applies when
+ * a node's own attempt meets another one. Otherwise, another initiator's later
  * transaction gets RETRY, and randomized exponential backoff separates them.
  *
  * Data only flows between neighbors. A node that reaches a Primary only
@@ -20,9 +20,11 @@
 
 /*
  * Handle a PREPARE for @new from @from while @active may be running; @parents
- * are the nodes that sent us the PREPARE of @active. Its initiator's next
- * transaction can overtake the outcome on another path, and then waits. On a
- * parent's path nothing overtakes, and waiting would block the outcome.
+ * are the nodes that sent us the PREPARE of @active.
+ *
+ * The next transaction of the same initiator can overtake the COMMIT or ABORT
+ * of @active on another path, and then waits for it. It must not wait if it
+ * comes from a parent: that stops the stream on which the outcome would come.
  */
 enum drbd_twopc_order drbd_twopc_arbitrate(int me, struct drbd_twopc_id active,
 					   u64 parents,
@@ -125,11 +127,8 @@ unsigned int drbd_twopc_backoff_ms(unsigned int retry_timeout,
 
 /*
  * The members after a commit. @reachable is NULL if the commit has no
- * trustworthy mask; @joining is always included.
- *
- * The mask may include dead nodes but must include all live ones. When a
- * disconnect splits the cluster, at most one side may drop the other before
- * computing quorum, or both halves would have it.
+ * trustworthy mask; @joining is always included. The result may include dead
+ * nodes but must include all live ones.
  */
 u64 drbd_twopc_members(u64 members, const u64 *reachable, u64 joining)
 {
@@ -141,7 +140,7 @@ u64 drbd_twopc_members(u64 members, const u64 *reachable, u64 joining)
 #define CONNECT_READERS_MS	100
 #define CONNECT_CONFLICT_MS	1000
 
-/* Capped: a Connecting peer drops the link after 10 * ping-timeout idle. */
+/* Capped: a Connecting peer may drop the link after 10 * ping-timeout idle. */
 static unsigned int connect_delay_ms(unsigned int first_ms,
 				     unsigned int failures)
 {
@@ -149,8 +148,8 @@ static unsigned int connect_delay_ms(unsigned int first_ms,
 }
 
 /*
- * The initiator's next step after a failed connect attempt. A Primary is only
- * demoted as a result if its I/O is suspended.
+ * The initiator's next step after a failed connect attempt.
+ * A Primary is only demoted as a result if its I/O is suspended.
  */
 struct drbd_twopc_connect_next
 drbd_twopc_after_connect(const struct drbd_twopc_connect_try *attempt)
@@ -225,8 +224,8 @@ enum drbd_twopc_resync drbd_twopc_resize_resync(int me, int peer,
  * The initiator and each forwarding node wait for replies in the same way.
  * RETRY ends the wait at once: the transaction will be repeated and should make
  * way for the one that it collided with. A refusal, however, waits for a
- * connect handshake in progress. Its result is more useful than the refusal,
- * and both endpoints must reach the same conclusion.
+ * connect handshake in progress: if that asks for a retry or a disconnect, both
+ * ends of the new connection must act on it, whatever other nodes have replied.
  */
 
 /* Is the outcome decided? */
@@ -250,7 +249,7 @@ enum drbd_rv drbd_twopc_verdict(const struct drbd_twopc_votes *votes)
 		return DRBD_SS_HANDSHAKE_DISCONNECT;
 	if (votes->no || votes->own_failed)
 		return DRBD_SS_CW_FAILED_BY_PEER;
-	/* Like a collision, this is retried soon. */
+	/* Retry soon; the next attempt offers the sizes as adjusted by now. */
 	if (votes->hs_needed && votes->hs_sizes_differ)
 		return DRBD_SS_CONCURRENT_ST_CHG;
 	return DRBD_SS_SUCCESS;
@@ -294,6 +293,7 @@ void drbd_twopc_merge(struct drbd_twopc_reply *sum,
 	sum->reachable_nodes |= yes->reachable_nodes & DRBD_TWOPC_REAL_NODES;
 	sum->primary_nodes |= yes->primary_nodes & DRBD_TWOPC_REAL_NODES;
 	sum->weak_nodes |= yes->weak_nodes;
+	/* A Primary with data would have set at least those unused bits. */
 	if (!yes->weak_nodes)
 		sum->incapable |= yes->primary_nodes & DRBD_TWOPC_REAL_NODES;
 	sum->max_size = min(sum->max_size, yes->size);

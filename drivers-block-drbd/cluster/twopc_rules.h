@@ -38,7 +38,7 @@ drbd_twopc_role_value(const struct drbd_twopc_msg *msg)
 	return FIELD_GET(DRBD_STATE_ROLE, msg->value);
 }
 
-/* For a volume, the same value (Off) means its removal. */
+/* For a volume, the value of Connected is Off, and requests its removal. */
 static inline bool drbd_twopc_is_connect(const struct drbd_twopc_msg *msg)
 {
 	return msg->volume == DRBD_NO_VOLUME &&
@@ -71,8 +71,8 @@ struct drbd_twopc_primaries {
 	u64 primary_nodes;
 	u64 weak_nodes;		/* not connected to all of them */
 	int me;
-	bool have_disk;
-	u64 configured;
+	bool have_disk;		/* this node */
+	u64 configured;		/* peers with a connection object */
 	u64 two_primaries;	/* peers with allow-two-primaries */
 	u64 up_to_date;		/* peers with an UpToDate disk */
 };
@@ -133,11 +133,12 @@ void drbd_twopc_merge(struct drbd_twopc_reply *sum,
 		      const struct drbd_twopc_msg *yes);
 
 /*
- * State machine of the two-phase commit: initiator, participant and forwarder
+ * State machine of the two-phase commit
  *
  * There is one struct drbd_twopc per resource. Each event is one call, made
  * under the resource's state lock. It updates the struct and fills a list of
- * actions that the caller executes in order. No pointers are kept.
+ * actions that the caller executes in order, under a mutex that it holds from
+ * before the call. No pointers are kept.
  */
 
 /* Snapshot of the resource: node masks, flags, and timeouts in 0.1 s */
@@ -177,14 +178,14 @@ struct drbd_twopc_request {
 	s8 target;		/* node id, or DRBD_NO_NODE */
 	u32 mask;		/* of the state word; 0 if empty */
 	u32 value;
-	bool resume;		/* empty; COMMIT precedes the change here */
-	bool resize;		/* enables the next four members */
-	u64 user_size;		/* in sectors, 0 for none */
-	u16 dds_flags;
-	u64 max_size;		/* or DRBD_TWOPC_SIZE_UNLIMITED */
-	bool diskful_primary;
-	bool no_retry;
-	unsigned int attempt;	/* initially 0 */
+	bool resume;		/* empty, to resume I/O; COMMIT is sent first */
+	bool resize;
+	u64 user_size;		/* resize: in sectors, 0 for none */
+	u16 dds_flags;		/* resize: DRBD_SIZE_* flags */
+	u64 max_size;		/* resize: what this node allows, in sectors */
+	bool diskful_primary;	/* resize: this node is one */
+	bool no_retry;		/* end with DRBD_TWOPC_DONE, not _BACK_OFF */
+	unsigned int attempt;	/* initially 0; counted by drbd_twopc_start() */
 };
 
 /* Result of a participant's DRBD_TWOPC_CHECK */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * UUID updates: from peers and by command
+ * UUID updates
  *
  * The rules decide under the state lock and return a list of actions, which are
  * carried out here because they may sleep. Updates wait while a handshake is
@@ -99,7 +99,14 @@ static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 
 	spin_lock_irq(&st->lock);
 	drbd_volume_uuid_env(dev, &env);
-	/* Stay ahead of such disks, in a successor of the new generation. */
+	/*
+	 * The Primary took this disk for Inconsistent, and so not for weak. It
+	 * stops sending writes when it learns that the disk is Outdated.
+	 */
+	if (env.disk == DRBD_D_OUTDATED &&
+	    pd->state.pdsk == DRBD_D_INCONSISTENT)
+		weak |= drbd_node_mask(dev->res->node_id);
+	/* If disks are @behind, take a successor of @uuid to stay ahead. */
 	behind = drbd_uuid_false_equals(&dev->uuids, &env, weak);
 	if (drbd_uuid_overtaken(&dev->uuids, &env, uuid))
 		dev->md_dirty |= drbd_uuid_push_history(&dev->uuids, uuid);
@@ -157,11 +164,11 @@ static void drbd_set_peer_up_to_date(struct drbd_peer_device *pd)
 
 /*
  * A disk that is not UpToDate ignores the new UUID of a diskless Primary. If
- * all did, distrust_peer() would keep them Consistent on that node for good,
- * even after its demotion. So revert the exposed UUID, and accept the reported
- * disk states. A Secondary may also have followed another peer to the UUID of a
- * distrusted one. Returns the mask of the peers that a Primary must send UUIDs
- * to.
+ * all did, distrust_peer() would keep them Consistent on that node for good.
+ * So revert the exposed UUID, unless the caller has changed it (@exposed), and
+ * accept the reported disk states. A Secondary that has nothing to revert still
+ * accepts those of the peers whose current UUID is its exposed one. Returns the
+ * mask of the peers that a Primary must send UUIDs to.
  */
 static noinline_for_stack u64
 drbd_trust_peers_again(struct drbd_peer_device *pd, bool exposed)
@@ -187,7 +194,7 @@ drbd_trust_peers_again(struct drbd_peer_device *pd, bool exposed)
 			continue;
 		if (drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.exposed))
 			same |= drbd_node_mask(n);
-		/* Beside a Primary, only a handshake makes it UpToDate. */
+		/* Reconnect: only a handshake with us makes it UpToDate. */
 		if (same & drbd_node_mask(n) && env.role == DRBD_ROLE_PRIMARY &&
 		    (pd->state.disk == DRBD_D_CONSISTENT ||
 		     pd->state.disk == DRBD_D_OUTDATED))
@@ -268,8 +275,8 @@ static bool drbd_wait_uuids_unfrozen(struct drbd_peer_device *pd)
 }
 
 /*
- * Should the peer's UUIDs and dagtags be processed? Not if they are left over
- * from an aborted connect. Sets @connecting if it is not Connected yet.
+ * Should a handshake packet of the peer be processed? Not if it is left over
+ * from an aborted connect. Sets @connecting if the peer is not Connected yet.
  */
 bool drbd_peer_uuids_expected(struct drbd_connection *conn, bool *connecting)
 {
@@ -287,7 +294,8 @@ bool drbd_peer_uuids_expected(struct drbd_connection *conn, bool *connecting)
 /*
  * A diskless peer does not announce each UUID that it follows, and our history
  * is finite. So an unknown UUID is only newer than the generation that we had
- * when it arrived. If the peer takes it back, a Consistent @disk may go on.
+ * when it arrived. If the peer reverts to a known UUID, an empty two-phase
+ * commit may make a Consistent @disk UpToDate.
  */
 static void drbd_note_peer_ahead(struct drbd_peer_device *pd,
 				 enum drbd_disk disk)
@@ -351,8 +359,9 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 }
 
 /*
- * In 8.4 the node with the disk starts new data generations, also on behalf of
- * a diskless Primary, which follows. That Primary accepts no other data.
+ * Adjust the DRBD_RECV_* actions in @todo for P_UUIDS of an 8.4 peer. That peer
+ * starts new data generations on behalf of a diskless Primary, so expose its
+ * UUID. Disconnect if it has another UUID on a disk that is not UpToDate.
  */
 static unsigned int drbd_84_uuid_actions(struct drbd_peer_device *pd,
 					 const struct drbd_uuid_env *env,
@@ -500,10 +509,10 @@ static void drbd_detect_finished_resyncs(struct drbd_peer_device *pd)
 		if (!(moves->changed & drbd_node_mask(i)))
 			continue;
 		other = drbd_device_peer(dev, i);
-		/* Avoid restarting a handshake in progress. */
+		/* A handshake restarts if our UUIDs differ from those sent. */
 		if (other && other->told_valid)
 			other->told.bitmap_uuid = dev->uuids.slots[i].uuid;
-		/* Even if its bits stay, it may be able to take over now. */
+		/* It was resynced, so it may be promoted without us now. */
 		if (i != from && !dev->uuids.slots[i].uuid &&
 		    env.role != DRBD_ROLE_PRIMARY)
 			resynced |= drbd_node_mask(i);
@@ -537,9 +546,10 @@ static bool drbd_follow_same_primary(const struct drbd_uuid_env *env, int node,
 }
 
 /*
- * A resync leaves bits for the nodes that were not connected during it. Below a
- * diskless Primary, no disk vouches that they are obsolete. But unless the peer
- * is known to have missed a write, a recheck is enough, and keeps it UpToDate.
+ * A resync leaves bits for the nodes that were not connected during it. If both
+ * nodes follow a Primary with a disk, drbd_uuid_revise_claim() takes them for
+ * obsolete, but a diskless Primary has no bitmap to rely on. Unless the peer is
+ * known to have missed a write, a recheck is enough, and keeps it UpToDate.
  */
 static bool drbd_recheck_suffices(struct drbd_peer_device *pd,
 				  const struct drbd_uuid_env *env)
@@ -634,7 +644,7 @@ static bool drbd_changes_unreported(struct drbd_peer_device *pd)
  * crashed Primary brings its own resync, bits from before our start must not
  * win a tie or against a peer that stayed up, and two copies of the same
  * Primary's disk are equal. Or they show that a claim is missing. Returns true
- * if the handshake must be repeated with other flags, bits or bitmap UUID.
+ * if the handshake must be repeated with other flags, bits or UUIDs.
  */
 bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 {
@@ -648,6 +658,13 @@ bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 		return true;
 	drbd_volume_uuid_env(dev, &env);
 	/*
+	 * A diskless Primary has only just adopted its first UUID. The peer has
+	 * to see that, or follow_diskless_primary() leaves its disk Consistent.
+	 */
+	if (env.role == DRBD_ROLE_PRIMARY && env.disk == DRBD_D_DISKLESS &&
+	    pd->told_valid && !pd->told.current_uuid && dev->uuids.exposed)
+		return true;
+	/*
 	 * The peer has lost a Primary that we still follow, so it must not be
 	 * the source. Our bits may only come with the next peer ack: set one.
 	 */
@@ -660,12 +677,25 @@ bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 	if (!env.peer[node].uuids)
 		return false;
 	flags = drbd_volume_uuid_flags(pd);
+	/* We left it to the dagtags, but the peer has bits and sent none. */
+	if (pd->hs.d.strategy == DRBD_NO_SYNC && pd->uuids.dirty_bits &&
+	    pd->lost.sent && !pd->lost.received)
+		dev->synced |= (dev->orphaned | dev->left_out) &
+			       drbd_node_mask(node);
 	pd->no_claim = drbd_recheck_suffices(pd, &env);
 	/* From protocol 119 on, the better disk wins despite a claim. */
 	if (pd->hs.d.rule != DRBD_RULE_LOST_QUORUM ||
 	    env.disk > pd->state.disk ||
 	    (env.disk < pd->state.disk && pd->conn->link.version >= 119))
 		return flags != drbd_volume_uuid_flags(pd);
+	/*
+	 * If both claim, the tie-breaker may choose us. After a restart, our
+	 * bits may just be the extents of our activity log, while the peer may
+	 * have lost quorum as Primary and hold completed writes that we lack.
+	 * So yield. If it has restarted too, neither is known to be better, and
+	 * only the winner of the tie gets here. This is for a peer that no
+	 * longer is or follows a Primary, so that its bits are final.
+	 */
 	if (pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY ||
 	    (pd->hs.d.strategy == DRBD_SOURCE_IF_BOTH_FAILED &&
 	     pd->uuids.flags & DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM &&
@@ -689,9 +719,26 @@ bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 }
 
 /*
- * A diskless Primary makes an Outdated disk with its UUID UpToDate again. If
- * another node was promoted meanwhile, that one no longer counts this disk as a
- * voter, and both would have quorum. Returns true if the connect has to wait.
+ * The peer connects. Unless we knew its disk to be no better than Outdated, it
+ * may have resynced absent nodes that our quorum takes as Outdated.
+ */
+void drbd_doubt_absent_nodes(struct drbd_peer_device *pd)
+{
+	const struct drbd_state_pd *sp = drbd_pd_state(pd);
+
+	if (!sp || !sp->bitmap ||
+	    (sp->old.disk != DRBD_D_UNKNOWN && !sp->old.forced_out))
+		return;
+	/* They may have this generation, so a write must start a new one. */
+	pd->dev->uuids.attached = pd->dev->uuids.current_uuid;
+	pd->dev->doubted = ~0ULL;
+}
+
+/*
+ * Connecting to a diskless Primary of the same generation makes our Outdated
+ * disk UpToDate. But if another node was promoted meanwhile, that one no longer
+ * counts us as a voter, and both would have quorum. Returns true if the connect
+ * has to wait.
  */
 bool drbd_peer_primary_overtaken(struct drbd_peer_device *pd)
 {
@@ -735,7 +782,8 @@ static void drbd_check_after_connect(struct drbd_peer_device *pd)
 }
 
 /*
- * Run the checks deferred until a peer is Connected. The handshake only detects
+ * After a two-phase commit, run the checks that wait for a peer to be
+ * Connected. If both have the same generation, the handshake only detects
  * missed resyncs with that peer, not those between other nodes.
  */
 void drbd_handshake_applied(struct drbd_resource *res)
@@ -999,7 +1047,6 @@ static void drbd_new_uuid_send_to_peers(struct drbd_device *dev, u64 peers,
 			continue;
 		drbd_send_uuids(pd, flags);
 		if (flags & DRBD_UUID_FLAG_RESYNC) {
-			/* The peer enters WFBitMapT without telling us. */
 			drbd_send_current_state(pd);
 			drbd_compare_now(pd, DRBD_COMPARE_AFTER_UNSTABLE);
 		}
@@ -1080,8 +1127,10 @@ out:
  */
 
 /*
- * Does the peer show that newer data exists, or may have existed? A resync from
- * an Outdated or Consistent disk of the same generation does not.
+ * Does the peer show that newer data exists, or may have existed? It does if we
+ * are its sync target, if its metadata was recreated since our disk was good,
+ * or if its UUID is newer. An Outdated or Consistent disk of our last good
+ * generation does not, even as our sync source.
  */
 static bool drbd_peer_may_be_newer(struct drbd_device *dev, int node,
 				   const struct drbd_pd_vals *sp)
@@ -1225,14 +1274,17 @@ drbd_resync_request_pick_source(struct drbd_device *dev, bool *remind)
 		if (pd && pd->conn->conf.two_primaries)
 			two_primaries |= drbd_node_mask(node);
 	}
-	/* With two Primaries, a resync from one would not keep us current. */
+	/* Of two Primaries, we reach one; we would miss the other's writes. */
 	if (st->s.weak && drbd_uuid_authoritative(&env))
 		return NULL;
 	node = drbd_uuid_pick_source(&dev->uuids, &env, two_primaries);
 	sp = drbd_states_pd(st, node, dev->volume);
 	if (!sp || sp->old.reconcile_running)
 		return NULL;
-	/* A newer generation settles both reconciliation and fencing. */
+	/*
+	 * Within one generation, the peer may be the one that lacks the last
+	 * writes of a lost Primary, and a resync would undo "outdate".
+	 */
 	if ((sp->old.reconcile_owed ||
 	     (dev->outdated && env.disk == DRBD_D_OUTDATED)) &&
 	    !drbd_uuid_is_behind(&dev->uuids,
@@ -1297,8 +1349,9 @@ drbd_resync_request_get_source(struct drbd_device *dev, bool *remind)
 		return NULL;
 	dev->asked++;
 	/*
-	 * Makes both sides take the disk states into account. Before protocol
-	 * 119 they do not, and the claim would make this disk the source.
+	 * Claim newer data, to get a resync despite equal UUIDs. The disk
+	 * states then decide its direction.
+	 * In protocol 118 they do not, and this disk would become the source.
 	 */
 	if (pd->conn->link.version >= 119)
 		dev->settled |= drbd_node_mask(pd->conn->node_id);
@@ -1307,8 +1360,9 @@ drbd_resync_request_get_source(struct drbd_device *dev, bool *remind)
 
 /*
  * With equal UUIDs, protocol 118 only resyncs an Inconsistent disk. Without
- * bits, the comparison makes the disk UpToDate instead. Returns false if the
- * change is refused; the Outdated disk might then be chosen as the source.
+ * bits, the comparison makes the disk UpToDate instead, unless it has the flag
+ * of a crashed Primary. Returns false if the change is refused; the Outdated
+ * disk might then be chosen as the source.
  */
 static bool drbd_resync_request_invalidate(struct drbd_peer_device *pd)
 {
@@ -1321,7 +1375,8 @@ static bool drbd_resync_request_invalidate(struct drbd_peer_device *pd)
 	sp = drbd_pd_state(pd);
 	if (sp && sp->old.repl == DRBD_R_ESTABLISHED &&
 	    sp->old.disk == DRBD_D_UP_TO_DATE &&
-	    (sp->oos_bits || pd->uuids.dirty_bits) &&
+	    (sp->oos_bits || pd->uuids.dirty_bits ||
+	     drbd_req_state(dev)->old.crashed_primary) &&
 	    drbd_req_disk(dev) == DRBD_D_OUTDATED &&
 	    drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.current_uuid))
 		drbd_req_state(dev)->new.disk = DRBD_D_INCONSISTENT;

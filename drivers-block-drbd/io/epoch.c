@@ -2,11 +2,11 @@
 /*
  * Epochs of peer writes: P_BARRIER, P_CONFIRM_STABLE and P_PEER_ACK
  *
- * No write may reach a disk before those of earlier epochs that it may depend
- * on are on stable storage. The receiver does not wait for that. It queues
- * writes, which take no part in conflicts, the activity log or the dagtag until
- * drbd_epochs_advance() starts them. Other packets are handled once that queue
- * is empty, except for reads with protocol C.
+ * With DRBD_ORDER_FLUSH, no write reaches a disk before those of earlier epochs
+ * that it may depend on are on stable storage. The receiver does not wait for
+ * that. It queues writes, which take no part in conflicts, the activity log or
+ * the dagtag until drbd_epochs_advance() starts them. Most other packets wait
+ * until that queue is empty; see drbd_incoming_order_packet().
  *
  * The state lock is taken once for a batch of received writes, in
  * drbd_incoming_commit(), and once for a batch of completed ones, in
@@ -82,15 +82,30 @@ static void drbd_epoch_disk_gone(struct drbd_peer_device *pd)
 		drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
 }
 
+/* Is there a Primary, this node included, other than the peer of @conn? */
+static bool drbd_other_primary(struct drbd_connection *conn)
+{
+	const struct drbd_state_vector *s = &conn->res->st.s;
+	unsigned int c;
+
+	for (c = 0; c < s->nconn; c++) {
+		if (s->conn[c].node_id != conn->node_id &&
+		    s->conn[c].old.peer_role == DRBD_ROLE_PRIMARY)
+			return true;
+	}
+	return s->old.role == DRBD_ROLE_PRIMARY;
+}
+
 /*
  * A disk that fails a flush may have lost any write since the previous one. The
  * protocol has no negative ack for an epoch, so the connection is dropped,
  * which makes the peer mark all unconfirmed writes out of sync.
+ * That does not cover resync data, or the writes of another Primary.
  */
 static void drbd_handle_flush_error(struct drbd_peer_device *pd, int err)
 {
 	struct drbd_device *dev = pd->dev;
-	bool target;
+	bool others;
 
 	drbd_err_ratelimited(dev, "local disk FLUSH FAILED with status %d\n",
 			     err);
@@ -106,11 +121,12 @@ static void drbd_handle_flush_error(struct drbd_peer_device *pd, int err)
 	scoped_guard(spinlock_irqsave, &dev->res->st.lock) {
 		bool inconsistent = drbd_req_disk(dev) == DRBD_D_INCONSISTENT;
 
-		/* A resync may have ended with the connection. */
-		target = drbd_io_state(dev)->sync_target ||
-			 (inconsistent && !drbd_incoming_connected(pd->conn));
+		/* The loss of the connection may have ended a resync. */
+		others = drbd_io_state(dev)->sync_target ||
+			 (inconsistent && !drbd_incoming_connected(pd->conn)) ||
+			 drbd_other_primary(pd->conn);
 	}
-	if (target)
+	if (others)
 		drbd_handle_lost_cache(dev);
 	else
 		drbd_handle_io_error(dev);
@@ -168,8 +184,8 @@ static void drbd_epoch_flush(struct drbd_connection *conn)
 /*
  * Must the writes in flight complete before the next epoch starts? Its writes
  * can only depend on writes that the Primary has completed. With protocol C we
- * have completed those too, so they are stable unless they need a flush. Cold
- * writes need none; see drbd_peer_req_set_cold().
+ * have completed those too, so they are stable unless they need a flush.
+ * The flush need not wait for cold writes; see drbd_peer_req_set_cold().
  */
 static bool drbd_epoch_must_drain(struct drbd_connection *conn)
 {
@@ -660,25 +676,25 @@ void drbd_out_of_sync_queue(struct drbd_out_of_sync_job *oos,
 }
 
 /*
- * Like drbd_send_uuids(). But once a sync target learns that we are stable, it
- * expects no more P_OUT_OF_SYNC, so that report must not overtake queued ones.
+ * Once a sync target learns from our UUIDs that we are stable, it expects no
+ * more P_OUT_OF_SYNC. If some are still queued for it, have the UUIDs sent
+ * after the last one and return true.
  */
-void drbd_send_uuids_after_oos(struct drbd_peer_device *pd, u64 flags)
+bool drbd_defer_uuids(struct drbd_peer_device *pd, bool got_stable)
 {
 	struct drbd_states *st = &pd->dev->res->st;
 	struct drbd_resync *r = &pd->resync;
+	int d;
 
-	scoped_guard(spinlock_irq, &st->lock) {
-		int d = drbd_states_dev(st, pd->dev->volume);
-
-		if (r->oos_queued && drbd_repl_is_source(drbd_pd_repl(pd)) &&
-		    drbd_state_device_stable(&st->s, d, DRBD_OLD)) {
-			r->uuids_due = true;
-			r->uuids_due_flags |= flags;
-			return;
-		}
-	}
-	drbd_send_uuids(pd, flags);
+	guard(spinlock_irq)(&st->lock);
+	d = drbd_states_dev(st, pd->dev->volume);
+	if (!r->oos_queued || !drbd_repl_is_source(drbd_pd_repl(pd)) ||
+	    !drbd_state_device_stable(&st->s, d, DRBD_OLD))
+		return false;
+	r->uuids_due = true;
+	if (got_stable)
+		r->uuids_due_flags |= DRBD_UUID_FLAG_GOT_STABLE;
+	return true;
 }
 
 /* Queue P_OUT_OF_SYNC. If that fails, force a reconnect instead. */
@@ -701,6 +717,7 @@ static bool drbd_peer_req_same_disk(const struct drbd_peer_req *req)
 {
 	const struct drbd_actlog *log = &req->pd->dev->actlog;
 
+	/* A write that has not completed may have no extents yet. */
 	return log->memory && (req->stage < DRBD_PEER_REQ_WAIT_PEER_ACK ||
 			       req->ex.incarnation == log->incarnation);
 }
@@ -893,8 +910,8 @@ void drbd_incoming_drain(struct drbd_connection *conn)
 }
 
 /*
- * Free the writes of the diskless @dev that still wait for a peer ack. None
- * comes if they were the last ones sent to us and have failed.
+ * Free the writes of the diskless @dev that still wait for a peer ack. The peer
+ * may send none if they were the last ones sent to us and have failed.
  */
 void drbd_peer_writes_forget(struct drbd_device *dev)
 {
@@ -914,8 +931,8 @@ void drbd_peer_writes_forget(struct drbd_device *dev)
 }
 
 /*
- * Before sending the bitmap to a new resync target, set the bits of all writes
- * from the Primary @node that have no peer ack yet.
+ * Set the bits of the writes from @node that have no peer ack yet: a new sync
+ * target is about to get the bitmap, or @node has been demoted.
  */
 void drbd_peer_writes_set_oos(struct drbd_resource *res, int node, int volume)
 {

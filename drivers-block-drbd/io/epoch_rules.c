@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Write epochs, barriers, dagtags and peer acks
+ * Rules for the stream of writes from a Primary to its peers
  *
  * Concurrent writes may reach a disk in any order, but a write issued after
  * another one completed must not overtake it on any replica. The write stream
@@ -20,8 +20,8 @@
 #include "request_rules.h"
 
 /*
- * Older peers cannot confirm part of an epoch, so two nodes with full activity
- * logs could deadlock.
+ * Older peers lack P_CONFIRM_STABLE, and keep the activity log extents of a
+ * whole epoch. A discard can span many extents, so it ends the epoch for them.
  */
 #define PROTO_CONFIRM_STABLE	114
 
@@ -235,8 +235,8 @@ void drbd_dagtag_attach(struct drbd_dagtag *dagtag, u64 stored)
 }
 
 /*
- * The position that peer acks must reach to cover all writes so far. A jump
- * caused by an attach is ignored, as no request could be waited for in it.
+ * The position that a peer must reach to have all writes so far. No write lies
+ * in the range that an attach has skipped, so that range does not count.
  */
 u64 drbd_dagtag_to_flush(const struct drbd_dagtag *dagtag)
 {
@@ -275,9 +275,9 @@ bool drbd_dagtag_sending(struct drbd_dagtag_sent *sent, u64 dagtag, u32 size)
 
 /*
  * Called when the sender is idle; returns true if P_DAGTAG with @sent->last
- * must be sent. The last write sent may be followed by writes that this peer
- * does not get. Its position would lag until the next write, and resync
- * requests that depend on the later ones would stall.
+ * must be sent. @sent->newest is ahead after a connect, or if the caller has
+ * raised it for a write that this peer does not get. The peer's position would
+ * lag until the next write, and resync requests that wait for it would stall.
  */
 bool drbd_dagtag_send_idle(struct drbd_dagtag_sent *sent)
 {
@@ -289,8 +289,7 @@ bool drbd_dagtag_send_idle(struct drbd_dagtag_sent *sent)
 
 /*
  * Assign a dagtag to a P_DATA, P_TRIM or P_ZEROES of @size bytes. That includes
- * writes rejected for lack of a disk, as the peer counts them. The caller
- * publishes the position after inserting the write's interval.
+ * writes rejected for lack of a disk, as the peer counts them.
  */
 u64 drbd_dagtag_receive(struct drbd_dagtag_received *received, u32 size)
 {
@@ -311,7 +310,8 @@ u64 drbd_dagtag_receive(struct drbd_dagtag_received *received, u32 size)
  * so that a single P_PEER_ACK covers consecutive writes with the same @nodes.
  * The caller rearms the peer-ack-delay timer each time.
  *
- * Return: true if the previously pending peer ack must be sent now.
+ * Return: true if the previously pending peer ack must be sent now. @ack no
+ * longer holds it, so the caller needs a copy.
  */
 bool drbd_peer_ack_write(struct drbd_peer_ack *ack, u64 nodes, u64 dagtag,
 			 bool urgent, u32 window)
@@ -338,9 +338,9 @@ bool drbd_peer_ack_write(struct drbd_peer_ack *ack, u64 nodes, u64 dagtag,
  * @slots: number of slots, at most 64
  * @plan: result; update the bitmap atomically, then put the extents
  *
- * The sender's slot is left alone unless the sender itself lacks the write: a
- * disk that it attaches later has no bit for it. Sync targets that missed the
- * write get P_OUT_OF_SYNC, as no other node tells them.
+ * The sender's slot is left alone unless the sender itself lacks the write: if
+ * it is diskless, a disk that it attaches later needs the block. Sync targets
+ * that missed the write get P_OUT_OF_SYNC, as no other node tells them.
  *
  * Bits stay set if a resync has overwritten the write: a source that lost the
  * Primary may have supplied older data than the other nodes have.
@@ -403,10 +403,10 @@ void drbd_flush_requested(struct drbd_flush_primary *primary, int target,
 }
 
 /*
- * Returns @awaited: no round may be answered to @node while this node is in
- * WFBitMapS towards it. In that state @node only gets P_OUT_OF_SYNC, and might
- * finish before it sees them. Its round is therefore extended to the @dagtag at
- * which WFBitMapS ends.
+ * @awaited, which is returned, says that this node is in WFBitMapS towards
+ * @node. No round may be answered to @node then: it only gets P_OUT_OF_SYNC in
+ * that state, and might finish before it sees them. Its round is therefore
+ * extended to the @dagtag at which WFBitMapS ends.
  */
 bool drbd_flush_hold(struct drbd_flush_primary *primary, int node, bool awaited,
 		     u64 dagtag)

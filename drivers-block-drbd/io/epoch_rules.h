@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Write epochs, barriers, dagtags and peer acks
+ * Rules for the stream of writes from a Primary to its peers
  */
 #ifndef DRBD_EPOCH_RULES_H
 #define DRBD_EPOCH_RULES_H
@@ -41,7 +41,7 @@ struct drbd_barrier_check {
 	bool found;		/* the oldest write was seen */
 	u32 epoch;		/* its epoch, the expected value of @nr */
 	u32 count; /* writes counted, the expected value of @claimed */
-	/* of these, rejected writes that the peer may not have counted */
+	/* of these, writes with DRBD_REQ_NET_REFUSED; the peer may omit them */
 	u32 refused;
 	bool complete;		/* the last write that it covers was seen */
 	bool not_sent;		/* one was not sent on this connection */

@@ -55,9 +55,8 @@ static void drbd_flush_queue_ack(struct drbd_connection *conn, int primary,
 	out->due |= drbd_node_mask(primary);
 	out->job.run = drbd_flush_job_run;
 	/* Don't overtake a P_OUT_OF_SYNC that was queued after the job. */
-	if (!list_empty(&out->job.entry))
-		list_move_tail(&out->job.entry, &conn->out.jobs);
-	else if (conn->flush.came)
+	list_del_init(&out->job.entry);
+	if (conn->flush.joined)
 		drbd_sender_queue(conn, &out->job);
 }
 
@@ -145,9 +144,9 @@ void drbd_flush_state_changed(struct drbd_resource *res)
 	lockdep_assert_held(&res->st.lock);
 
 	xa_for_each(&res->connections, node, conn) {
-		if (conn->flush.came || !(nodes & drbd_node_mask(node)))
+		if (conn->flush.joined || !(nodes & drbd_node_mask(node)))
 			continue;
-		conn->flush.came = true;
+		conn->flush.joined = true;
 		drbd_flush_peer_connected(&res->flush_rounds, node);
 		if (conn->flush.ack.due &&
 		    list_empty(&conn->flush.ack.job.entry))

@@ -41,6 +41,7 @@ void drbd_interval_insert(struct drbd_device *dev, struct drbd_interval *iv)
 	itree_insert(iv, &dev->intervals);
 }
 
+/* Set whether @iv is checked again when an overlapping interval changes. */
 void drbd_interval_set_waiting(struct drbd_device *dev,
 			       struct drbd_interval *iv, bool waiting)
 {
@@ -61,7 +62,8 @@ void drbd_interval_end_lazy(struct drbd_interval *iv)
 
 /*
  * Must @iv, which is in the tree, wait for an overlapping interval? If so,
- * @iv->unblocked() is called later. Also marks overlapping verify requests.
+ * @iv->unblocked() is called later, during a walk of the tree, which it must
+ * not change. Also marks overlapping verify requests.
  */
 bool drbd_interval_blocked(struct drbd_device *dev, struct drbd_interval *iv)
 {

@@ -96,14 +96,16 @@ struct drbd_interval *drbd_interval_next(struct drbd_device *dev, u64 sector,
  * @ex: its activity log extents
  * @hash: entry in the hash table of all requests of the resource
  * @log: entry in the transfer log, or empty
+ *   Afterwards in &drbd_resource.peer_acks, as @entry may still be in use.
  * @writes: entry in &drbd_resource.writes, or empty
  * @entry: entry in the list on which the request is waiting, if any
+ * @released: aborted and finished with; freed when the disk completes it
  * @held: we hold references to the pages in @bvecs
  * @bounced: @local uses bounce pages, and its completion has not started
  * @dagtag: position in the write stream, for writes with data
  * @epoch: epoch number
- * @begun: time of admission, in jiffies
- * @sent: time it was last sent to any peer, in jiffies
+ * @begun: time of allocation, in jiffies
+ * @sent: time it was last sent to any peer, or else logged, in jiffies
  * @ack: the peer ack of older writes; see drbd_req_peer_ack_due()
  */
 struct drbd_req {
@@ -123,6 +125,7 @@ struct drbd_req {
 	struct list_head log;
 	struct list_head writes;
 	struct list_head entry;
+	bool released;
 	bool held;
 	bool bounced;
 	u64 dagtag;
@@ -213,6 +216,7 @@ struct drbd_req *drbd_req_alloc(gfp_t gfp);
 void drbd_log_local_error(struct drbd_device *dev, bool write, u64 sector,
 			  u32 bytes, int error);
 void drbd_req_free(struct drbd_req *req);
+void drbd_device_request_done(struct drbd_device *dev);
 struct drbd_state_dev *drbd_req_state(struct drbd_device *dev);
 const struct drbd_io_state *drbd_io_state(struct drbd_device *dev);
 bool drbd_req_suspended(struct drbd_device *dev);
@@ -305,7 +309,7 @@ enum drbd_peer_req_stage {
 };
 
 /*
- * Discards that a connection, or a resync, runs at a time. Each occupies a
+ * Discards that one user, such as a connection, runs at a time. Each occupies a
  * worker until it completes, and the workqueues are shared by all resources.
  * Without a limit, one hung disk could take all their workers.
  */
@@ -367,7 +371,6 @@ static inline void drbd_incoming_wake(struct drbd_connection *conn)
 })
 
 /* peer_request.c */
-void drbd_device_request_done(struct drbd_device *dev);
 bool drbd_incoming_connected(struct drbd_connection *conn);
 void drbd_incoming_kick(struct drbd_connection *conn);
 void drbd_peer_writes_queue(struct drbd_connection *conn);
@@ -420,7 +423,7 @@ void drbd_out_of_sync_pool_exit(void);
 struct drbd_out_of_sync_job *drbd_out_of_sync_alloc(gfp_t gfp);
 void drbd_out_of_sync_queue(struct drbd_out_of_sync_job *oos,
 			    struct drbd_peer_device *pd, u64 sector, u32 bytes);
-void drbd_send_uuids_after_oos(struct drbd_peer_device *pd, u64 flags);
+bool drbd_defer_uuids(struct drbd_peer_device *pd, bool got_stable);
 int drbd_got_peer_ack(struct drbd_connection *conn, u32 number, int volume,
 		      const union drbd_wire_body *body);
 void drbd_peer_writes_forget(struct drbd_device *dev);

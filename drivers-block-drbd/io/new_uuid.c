@@ -3,7 +3,7 @@
  * Rotation of the current UUID
  *
  * Before the first write that a node misses, a Primary starts a new data
- * generation: it ends the write epoch, stores the new UUID and sends it.
+ * generation.
  *
  * A state change only marks the rotation as due; the next request triggers it
  * and waits for it. That way, peers lost at the same time are left behind with
@@ -187,8 +187,6 @@ static void drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 	old = dev->uuids.current_uuid;
 	drbd_volume_uuid_env(dev, &env);
 	weak = drbd_uuid_weak_nodes(&env, dev->res->node_id);
-	if (forced)
-		weak |= drbd_uuid_forced_mask(&env);
 	if (drbd_may_rotate_uuid_84(&dev->uuids, &env, &weak)) {
 		made = drbd_uuid_rotate(&dev->uuids, &env, weak,
 					dev->res->dagtag.now, random);
@@ -202,7 +200,10 @@ static void drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 		dev->md_dirty = true;
 		drbd_senders_close_epoch(dev->res);
 	}
-	/* We follow another Primary; its UUID must precede our writes. */
+	/*
+	 * The current UUID may be one that we adopted from another Primary.
+	 * Peers that have not confirmed it must get it before our writes.
+	 */
 	if (!made && drbd_uuid_authoritative(&env))
 		unconfirmed = drbd_uuid_unconfirmed_peers(&dev->uuids);
 	spin_unlock_irq(&st->lock);
@@ -222,7 +223,7 @@ static void drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 /**
  * drbd_volume_new_uuid() - start a new data generation if one is due
  * @dev: the device
- * @forced: forced promotion; start one in any case
+ * @forced: forced promotion; start one even if not due, given UpToDate data
  *
  * Waits for a concurrent call to finish. If a peer or disk is lost in the
  * meantime, another generation becomes due. Without quorum or access to
@@ -261,6 +262,7 @@ bool drbd_volume_new_uuid(struct drbd_device *dev, bool forced)
 	return true;
 }
 
+/* A rotation that is under way counts too, so that the caller waits for it. */
 static bool drbd_new_uuid_urgent(struct drbd_device *dev, bool even_suspended)
 {
 	struct drbd_states *st = &dev->res->st;
@@ -284,7 +286,7 @@ void drbd_new_uuid_after_conn_loss(struct drbd_device *dev, bool rebooted)
 {
 	if (!drbd_new_uuid_urgent(dev, rebooted))
 		return;
-	/* Other peers may be gone too, and quorum with them. */
+	/* If other peers are gone too, I/O may get suspended instead. */
 	drbd_ping_peers(dev->res);
 	if (drbd_new_uuid_urgent(dev, rebooted))
 		drbd_volume_new_uuid(dev, false);

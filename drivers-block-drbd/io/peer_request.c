@@ -103,15 +103,6 @@ static int drbd_incoming_throttle(struct drbd_connection *conn)
 	return rv;
 }
 
-/* The device may be freed as soon as the state lock is dropped. */
-void drbd_device_request_done(struct drbd_device *dev)
-{
-	lockdep_assert_held(&dev->res->st.lock);
-
-	if (!--dev->requests)
-		wake_up_all(&dev->res->st.wait);
-}
-
 /* Next sequence number for a write or ack sent to the peer. */
 u32 drbd_next_seq(struct drbd_peer_device *pd)
 {
@@ -231,9 +222,9 @@ static void drbd_peer_req_mark_other_slots(const struct drbd_peer_req *req)
 }
 
 /*
- * With protocol C, the flush of an epoch does not wait for the writes that wait
- * for the activity log, as that would hold up all later ones. If its epoch has
- * ended when such a write gets its extents, it is written with REQ_FUA instead.
+ * A write of protocol C that has to wait for the activity log is "cold". The
+ * flush of its epoch does not wait for it, as that would hold up all later
+ * writes. If the epoch has ended when it gets its extents, it uses REQ_FUA.
  */
 static void drbd_peer_req_set_cold(struct drbd_peer_req *req, bool cold)
 {
@@ -597,8 +588,9 @@ static int drbd_peer_write_nack_diskless(struct drbd_peer_device *pd,
  * peer's write if its own covers that, and otherwise repeats its own after it.
  *
  * The peer gets a plain P_WRITE_ACK in both cases. After P_SUPERSEDED or
- * P_RETRY_WRITE, the set size that the 8.4 driver expects in P_BARRIER_ACK
- * depends on its timing.
+ * P_RETRY_WRITE, tl_release() of the 8.4 driver counts the write or not,
+ * depending on whether it has left the transfer log by then. No set size in
+ * P_BARRIER_ACK would be safe.
  */
 static void drbd_resolve_concurrent_writes(struct drbd_peer_req *req)
 {
@@ -664,9 +656,9 @@ static bool drbd_peer_req_conflicts(struct drbd_peer_req *req)
 }
 
 /*
- * Has the disk declined the new current UUID of a diskless Primary? Until our
- * P_STATE arrives there, it may count as UpToDate, and a write could complete
- * with our ack alone. The next resync would undo that write.
+ * Is the disk Outdated or Consistent, and without the current UUID of a
+ * diskless Primary? Until our P_STATE arrives, that node may take it for
+ * UpToDate and complete a write with our ack alone. A resync would undo it.
  */
 static bool drbd_disk_lacks_uuid(struct drbd_peer_device *pd)
 {
@@ -724,8 +716,9 @@ void drbd_peer_writes_queue(struct drbd_connection *conn)
  * counts in the dagtag by which the other Secondaries will compare their data
  * with ours.
  *
- * But it must not wait for something that waits for the cleanup: a resync to
- * this disk, or a suspended local write.
+ * But the connection's cleanup waits for it, so it must not be blocked by an
+ * interval that outlasts the cleanup: that of a resync request on an
+ * Inconsistent disk or, with two Primaries, of a suspended local write.
  */
 static bool drbd_peer_req_survives(const struct drbd_peer_req *req)
 {
@@ -962,7 +955,10 @@ static void drbd_outdate_if_finished(struct drbd_peer_device *pd)
 	const struct drbd_state_pd *sp;
 	struct drbd_change chg;
 
-	if (drbd_conn_is_84(pd->conn) || pd->resync.start_direct)
+	if (drbd_conn_is_84(pd->conn))
+		return;
+	/* The resync has yet to start, and will bring the block. */
+	if (pd->resync.start_direct)
 		return;
 	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
 	chg.cause = "out-of-sync";
@@ -1121,8 +1117,9 @@ int drbd_incoming_init(struct drbd_connection *conn)
 }
 
 /*
- * A completion queues work after it has let the cleanup proceed, so an RCU
- * grace period must have passed since the connection was cleaned up.
+ * A bio completion may still be about to queue a work item when the connection
+ * has been cleaned up. It holds rcu_read_lock() for that, so the caller must
+ * have waited for a grace period since.
  */
 void drbd_incoming_destroy(struct drbd_connection *conn)
 {
@@ -1182,11 +1179,11 @@ void drbd_incoming_down(struct drbd_connection *conn)
 	drbd_incoming_drain(conn);
 	wait_event(st->wait, !READ_ONCE(in->reads));
 	spin_lock_irq(&st->lock);
-	/* The position itself is still used for reconciliation. */
+	/* The survivors of a lost Primary still compare in->dagtag.last. */
 	in->dagtag.fresh = false;
 	/*
-	 * A suspended Primary relies on our acks if we reconnect, but not if we
-	 * seem to have rebooted. P_NEG_ACK may not have reached it.
+	 * A suspended Primary that has got P_RECV_ACK, but no P_NEG_ACK, would
+	 * believe that we have the write. Make it treat us as rebooted.
 	 */
 	if (in->unwritten)
 		clear_bit(DRBD_CONN_RECONNECT, &conn->flags);

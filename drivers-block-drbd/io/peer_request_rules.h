@@ -15,11 +15,11 @@ enum drbd_peer_request_flags {
 	DRBD_PEER_REQ_ZERO_OUT = BIT(1),	/* must read back as zeroes */
 	DRBD_PEER_REQ_WRITE_ACK = BIT(2),	/* the sender expects an ack */
 	DRBD_PEER_REQ_MAY_SET_IN_SYNC = BIT(3),	/* in sync once written */
-	DRBD_PEER_REQ_MARK_OUT_OF_SYNC = BIT(4), /* diskless sender */
-	DRBD_PEER_REQ_NO_DISK = BIT(5),		/* rejected, as if diskless */
-	DRBD_PEER_REQ_IN_AL = BIT(6),		/* holds activity log extents */
-	DRBD_PEER_REQ_PEER_ACK = BIT(7),	/* keep it until P_PEER_ACK */
-	DRBD_PEER_REQ_RECV_ACK = BIT(8),	/* it gets a P_RECV_ACK */
+	DRBD_PEER_REQ_PEER_ACK = BIT(4),	/* keep it until P_PEER_ACK */
+	DRBD_PEER_REQ_RECV_ACK = BIT(5),	/* it gets a P_RECV_ACK */
+	DRBD_PEER_REQ_NO_DISK = BIT(6),		/* rejected, as if diskless */
+	DRBD_PEER_REQ_IN_AL = BIT(7),		/* holds activity log extents */
+	DRBD_PEER_REQ_MARK_OUT_OF_SYNC = BIT(8), /* diskless sender */
 	DRBD_PEER_REQ_REPLACED = BIT(9),	/* overwritten by a resync */
 };
 

@@ -250,16 +250,23 @@ int drbd_got_data_request(struct drbd_connection *conn,
 			  struct drbd_peer_device *pd, struct drbd_packet *p)
 {
 	const struct drbd_wire_block *w = &p->body.block;
+	u64 end = w->sector + (w->blksize >> SECTOR_SHIFT);
 	struct drbd_states *st = &conn->res->st;
 
-	if (drbd_check_packet_range(pd, p, w->sector, w->blksize))
+	/*
+	 * Serve a read that has crossed a shrink, unless the backing device has
+	 * shrunk too. After P_NEG_DREPLY, the peer might retry it forever.
+	 */
+	if (end > READ_ONCE(pd->dev->former_size) &&
+	    drbd_check_packet_range(pd, p, w->sector, w->blksize))
 		return -EPROTO;
 	wait_event_idle(st->wait, READ_ONCE(conn->in.reads) < MAX_READS);
 	if (drbd_conn_cstate(conn) == DRBD_C_CONNECTING ||
 	    !drbd_peer_read_get_ldev(pd))
 		return drbd_send_neg_ack(pd, DRBD_P_NEG_DREPLY, w->sector,
 					 w->block_id, w->blksize);
-	if (drbd_check_packet_aligned(pd, p, w->sector, w->blksize)) {
+	if (end > bdev_nr_sectors(drbd_data_bdev(pd->dev->backing)) ||
+	    drbd_check_packet_aligned(pd, p, w->sector, w->blksize)) {
 		drbd_put_ldev(pd->dev);
 		return -EPROTO;
 	}

@@ -43,8 +43,9 @@ static int drbd_req_got_neg_ack(struct drbd_connection *conn, u32 number,
 	if (req)
 		drbd_req_event(req, event, conn->node_id, false);
 	/*
-	 * P_NEG_ACK should precede the barrier ack, and so find its request. If
-	 * it does not, disconnecting would not get the block resynced.
+	 * Peers send P_NEG_ACK before the barrier ack, so it finds its request;
+	 * the reverse order is a protocol error. One without a request is only
+	 * tolerated because the other implementations of DRBD do that.
 	 */
 	late = dev && !req && number == DRBD_P_NEG_ACK && w->blksize &&
 	       w->sector < get_capacity(dev->disk);
@@ -175,9 +176,9 @@ static bool drbd_barriers_acked(struct drbd_device *dev)
 }
 
 /*
- * On the last writer's close, wait until connected peers have all writes on
- * stable storage. With protocol A or B, this is how user space knows that it
- * can use the data on another node.
+ * On the last close of a writable device, wait until connected peers have all
+ * writes on stable storage. With protocol A or B, this is how user space knows
+ * that it can use the data on another node.
  */
 void drbd_wait_barrier_acks(struct drbd_device *dev)
 {
@@ -398,9 +399,9 @@ static bool drbd_peer_ack_send_queued(struct drbd_resource *res)
 	struct drbd_req *req;
 
 	spin_lock_irq(&res->st.lock);
-	req = list_first_entry_or_null(&res->peer_acks, struct drbd_req, entry);
+	req = list_first_entry_or_null(&res->peer_acks, struct drbd_req, log);
 	if (req)
-		list_del(&req->entry);
+		list_del(&req->log);
 	spin_unlock_irq(&res->st.lock);
 	if (!req)
 		return false;
@@ -417,9 +418,9 @@ static bool drbd_peer_ack_send_queued(struct drbd_resource *res)
  *
  * - I/O is suspended, and the activity log of a peer is full. That peer stops
  *   receiving, so it never sees the two-phase commit that would resume I/O.
- * - A sync target waits for the peer ack, and I/O may wait for that target.
  * - The write is held until the peers confirm a new current UUID. That can take
  *   later writes, which need its activity log slots on the peers.
+ * - A resync waits for the peer ack, and I/O may wait for that resync.
  */
 static struct drbd_req *drbd_peer_ack_due_early(struct drbd_resource *res)
 {
@@ -428,11 +429,12 @@ static struct drbd_req *drbd_peer_ack_due_early(struct drbd_resource *res)
 	list_for_each_entry(req, &res->writes, writes) {
 		if (drbd_dagtag_newer_or_equal(res->covered, req->dagtag))
 			continue;
-		if (res->peer_stalled ||
-		    drbd_flush_target_waiting(&res->flush_rounds,
-					      res->covered) ||
-		    (req->r.state & DRBD_REQ_UNCONFIRMED &&
-		     drbd_request_durable(&req->r, 0)))
+		if (res->peer_stalled)
+			return req;
+		if (req->r.state & DRBD_REQ_UNCONFIRMED &&
+		    drbd_request_durable(&req->r, 0))
+			return req;
+		if (drbd_flush_target_waiting(&res->flush_rounds, res->covered))
 			return req;
 		break;
 	}
@@ -493,7 +495,7 @@ static bool drbd_peer_ack_next_early(struct drbd_resource *res,
 					   HZ / 10);
 		}
 	}
-	/* Resync must not wait for it, even if it never had a local bio. */
+	/* Unblock resync requests, even if the write never had a local bio. */
 	if (found)
 		drbd_interval_advance(req->dev, &req->iv,
 				      DRBD_INTERVAL_BACKING_COMPLETED);
@@ -534,13 +536,14 @@ void drbd_peer_ack_lost(struct drbd_resource *res, int node)
 	lockdep_assert_held(&res->st.lock);
 
 	res->peer_ack.sent &= ~drbd_node_mask(node);
-	list_for_each_entry(req, &res->peer_acks, entry)
+	list_for_each_entry(req, &res->peer_acks, log)
 		req->ack.sent &= ~drbd_node_mask(node);
 }
 
 /*
- * Skip peer-ack-delay if an early peer ack is due. A sync target may also wait
- * for the pending one, whose write has left the transfer log.
+ * Skip peer-ack-delay if an early peer ack is due.
+ * A sync target may also wait for the pending one, whose write has left the
+ * transfer log.
  */
 void drbd_peer_ack_kick_early(struct drbd_resource *res)
 {
@@ -575,7 +578,10 @@ void drbd_delay_peer_ack(struct drbd_resource *res)
 
 /* Request timeouts: ko-count for peers, disk-timeout for the backing device */
 
-/* The oldest sent request that is not done; with @pending, not yet acked. */
+/*
+ * The oldest request that was sent on this connection and is not done; with
+ * @pending, not yet acked.
+ */
 static struct drbd_req *
 drbd_oldest_request_at_peer(struct drbd_connection *conn, bool pending)
 {
@@ -584,7 +590,8 @@ drbd_oldest_request_at_peer(struct drbd_connection *conn, bool pending)
 	list_for_each_entry(req, &conn->res->log, log) {
 		u16 net = req->r.net[conn->node_id];
 
-		if (net & DRBD_REQ_NET_SENT && !(net & DRBD_REQ_NET_DONE) &&
+		if (net & DRBD_REQ_NET_SENT &&
+		    !(net & (DRBD_REQ_NET_DONE | DRBD_REQ_NET_LOST)) &&
 		    (!pending || net & DRBD_REQ_NET_PENDING))
 			return req;
 	}
@@ -611,7 +618,7 @@ bool drbd_waits_for_other_peer(struct drbd_connection *conn)
 				       writes);
 	if (!req || drbd_request_net_unconfirmed(req->r.net[conn->node_id]))
 		return false;
-	if (!(req->r.net[conn->node_id] & DRBD_REQ_NET_DONE) &&
+	if (!(req->r.net[conn->node_id] & DRBD_REQ_EXP_BARRIER_ACK) &&
 	    !time_after64(get_jiffies_64(),
 			  req->sent + conn->conf.timeout * HZ / 20))
 		return false;
@@ -731,7 +738,7 @@ static bool drbd_disk_timeout_check(struct drbd_device *dev)
 	if (!limit)
 		return false;
 	spin_lock_irq(&dev->res->st.lock);
-	/* Unlike aborted, fail_tracked is set after the disk state change. */
+	/* Watch until the disk has failed; ->aborted is set before that. */
 	watch = dev->backing && !READ_ONCE(dev->backing->fail_tracked);
 	expired = watch &&
 		  (drbd_io_expired(dev, limit, drbd_oldest_local_io(dev)) ||
@@ -752,20 +759,38 @@ void drbd_disk_timeout_start(struct drbd_device *dev)
 		queue_delayed_work(drbd_wq, &dev->res->timeout_work, HZ);
 }
 
-/* Suspended writes get no peer acks, and can fill a peer's activity log. */
+/*
+ * Suspended writes get no peer acks, and so stay in a peer's activity log. They
+ * can fill it. Without DRBD_FF_RESYNC_DAGTAG, they also keep their extents from
+ * being resynced, and I/O may be waiting for that resync.
+ */
 static bool drbd_any_peer_stalled(struct drbd_resource *res)
 {
+	const struct drbd_state_vector *s = &res->st.s;
+	const struct drbd_state_pd *sp;
 	struct drbd_connection *conn;
 	struct drbd_req *req;
+	bool resync = false;
 	unsigned long i;
+	unsigned int d;
 
-	if (!drbd_state_suspended(&res->st.s, DRBD_OLD))
+	if (!drbd_state_suspended(s, DRBD_OLD))
 		return false;
+	for (d = 0; d < s->ndev; d++) {
+		resync |= s->dev[d].old.disk == DRBD_D_INCONSISTENT;
+		drbd_state_for_each_pd(s, d, sp)
+			resync |= sp->old.repl != DRBD_R_OFF &&
+				  sp->old.disk == DRBD_D_INCONSISTENT;
+	}
 	guard(rcu)();
 	drbd_for_each_connection_rcu(res, i, conn) {
+		if (!conn->out.up)
+			continue;
+		if (resync && !drbd_conn_is_84(conn) &&
+		    !(conn->link.features & DRBD_FF_RESYNC_DAGTAG))
+			return true;
 		req = drbd_oldest_request_at_peer(conn, false);
-		if (conn->out.up && req &&
-		    time_after64(get_jiffies_64(), req->sent + HZ))
+		if (req && time_after64(get_jiffies_64(), req->sent + HZ))
 			return true;
 	}
 	return false;

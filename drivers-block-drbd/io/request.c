@@ -85,7 +85,7 @@ struct drbd_state_dev *drbd_req_state(struct drbd_device *dev)
  * Could this sync target pass for UpToDate without a write that it misses now?
  * It could after a crash, if it has our current UUID and has not reported yet
  * that it knows of the resync. A peer that was Established may have adopted
- * that UUID since its last report. And without P_FLUSH_REQUESTS, it ends an
+ * that UUID since its last report. And one that lacks P_FLUSH_REQUESTS ends an
  * empty resync at once, before P_OUT_OF_SYNC gets there.
  */
 static bool drbd_target_unaware(struct drbd_device *dev, int node,
@@ -244,9 +244,9 @@ void drbd_req_end_master(struct drbd_req *req, blk_status_t status)
 }
 
 /*
- * A completed write stays in the interval tree, for online verify, until the
- * slowest peer has confirmed it. Rewrites would pile up there. As writes retire
- * in order, @req can stand in for the older ones that it covers.
+ * A completed write stays in the interval tree until the slowest peer has
+ * confirmed it. Rewrites would pile up there. As writes retire in order, @req
+ * can stand in for the older ones that it covers.
  */
 static void drbd_req_replace_intervals(struct drbd_req *req)
 {
@@ -299,10 +299,13 @@ static bool drbd_req_untracked(struct drbd_req *req,
 	struct drbd_state_dev *sd;
 	int node;
 
-	/* It may have been thawed only because another volume fails its I/O. */
+	/*
+	 * A volume that fails its I/O releases held requests of all volumes, so
+	 * a discard can get here while I/O is suspended.
+	 */
 	if ((req->op & REQ_OP_MASK) == REQ_OP_DISCARD)
 		return io->suspended && !io->quorate;
-	/* The disk was attached since, and its sync source may lack it. */
+	/* Our disk was attached later; its sync source may lack the write. */
 	if (io->disk == DRBD_D_UP_TO_DATE && !(req->r.state & local))
 		return true;
 	/* The nodes that have quorum now may lack this write, or undo it. */
@@ -312,12 +315,13 @@ static bool drbd_req_untracked(struct drbd_req *req,
 	drbd_request_for_each_peer(&req->r, node) {
 		if ((req->r.net[node] & mask) != DRBD_REQ_EXP_BARRIER_ACK)
 			continue;
+		/* Lost while others are UpToDate, or failed yet UpToDate? */
 		if (req->r.net[node] & DRBD_REQ_NET_LOST ?
 		    ~io->stale : ~io->stale & drbd_node_mask(node))
 			return true;
 		missed = true;
 	}
-	/* Without a disk, the new UUID is stored nowhere until a peer has it. */
+	/* Only a newer UUID records the miss, and no disk may have that yet. */
 	if (missed && req->dev->exposed.unconfirmed &&
 	    !drbd_epoch_reached(req->epoch, req->dev->exposed.epoch))
 		return true;
@@ -339,8 +343,9 @@ static bool drbd_req_failed_on(struct drbd_req *req, u64 peers)
 }
 
 /*
- * A write has succeeded, so the exposed generation has data now, unless the
- * write belongs to the one before. No disk may ever get the exposed UUID then.
+ * A write has succeeded, so the node can no longer go back from the exposed
+ * generation to last_used. While the former is unconfirmed, a late write that
+ * belongs to last_used does not count.
  */
 static void drbd_req_use_generation(struct drbd_req *req)
 {
@@ -482,20 +487,28 @@ static bool drbd_req_peer_ack_due(struct drbd_req *req, bool urgent)
 {
 	struct drbd_resource *res = req->dev->res;
 	u64 nodes = drbd_request_ok_nodes(&req->r, res->node_id);
+	struct drbd_device *dev;
+	u64 missed;
 
 	if (!(req->r.state & DRBD_REQ_WRITE))
 		return false;
 	req->ack = res->peer_ack;
+	res->peer_ack.volume = req->dev->volume;
 	res->peer_ack.sent = drbd_request_sent_nodes(&req->r);
 	/*
 	 * The ack of @req covers the pending one only for the peers that got
-	 * @req. Send that now if one of its peers has moved to P_OUT_OF_SYNC.
-	 * Not if it has lost its disk: DRBD 9.3 keeps no record of the writes
-	 * that it rejects, and disconnects if a peer ack names one.
+	 * @req. Send that now if one of its peers did not, unless that peer has
+	 * lost the disk: DRBD 9.3 keeps no record of the writes that it
+	 * rejects, and disconnects if a peer ack names one.
 	 */
-	if (req->ack.sent & ~res->peer_ack.sent &
-	    drbd_io_state(req->dev)->send_oos)
-		urgent = true;
+	missed = req->ack.sent & ~res->peer_ack.sent;
+	dev = missed ? xa_load(&res->devices, req->ack.volume) : NULL;
+	if (dev) {
+		const struct drbd_io_state *io = drbd_io_state(dev);
+
+		if (missed & (io->send_data | io->send_oos))
+			urgent = true;
+	}
 	drbd_delay_peer_ack(res);
 	return drbd_peer_ack_write(&res->peer_ack, nodes, req->dagtag,
 				   urgent, res->opts.peer_ack_window);
@@ -508,10 +521,23 @@ void drbd_req_free(struct drbd_req *req)
 	lockdep_assert_held(&req->dev->res->st.lock);
 
 	hash_del(&req->hash);
+	/* If it was aborted, the disk may still have it. */
+	req->released = req->r.state & DRBD_REQ_LOCAL_PENDING;
+	if (req->released)
+		return;
 	if (req->bvecs != req->inline_bvecs)
 		kfree(req->bvecs);
 	mempool_free(req, req_pool);
 	if (!--dev->requests && wq_has_sleeper(&dev->res->st.wait))
+		wake_up_all(&dev->res->st.wait);
+}
+
+/* The device may be freed as soon as the state lock is dropped. */
+void drbd_device_request_done(struct drbd_device *dev)
+{
+	lockdep_assert_held(&dev->res->st.lock);
+
+	if (!--dev->requests)
 		wake_up_all(&dev->res->st.wait);
 }
 
@@ -556,7 +582,7 @@ static void drbd_req_unlog(struct drbd_req *req, bool al_wanted)
 		return;
 	}
 	hash_del(&req->hash);
-	list_add_tail(&req->entry, &res->peer_acks);
+	list_add_tail(&req->log, &res->peer_acks);
 	drbd_send_peer_ack(res);
 }
 
@@ -647,6 +673,8 @@ static u32 drbd_req_apply_effects(struct drbd_req *req, u32 fx, int node)
 		fx |= drbd_req_done(req, &al_wanted);
 	if (fx & DRBD_REQ_FX_UNLOG)
 		drbd_req_unlog(req, al_wanted);
+	else if (req->released)
+		drbd_req_free(req);
 	return fx;
 }
 
@@ -683,7 +711,7 @@ void drbd_req_event(struct drbd_req *req, enum drbd_request_event event,
 
 	lockdep_assert_held(&dev->res->st.lock);
 	trace_drbd_request_ack(req, event, node);
-	/* These events include all that can end the wait for a peer. */
+	/* Each event that can end the wait for a peer is in this range. */
 	if (event >= DRBD_REQ_EV_RECV_ACK)
 		drbd_req_collect_local(req);
 	fx = __drbd_req_event(req, event, node, hold);
@@ -756,13 +784,15 @@ void drbd_req_hold_pages(struct drbd_req *req, bool hold)
 }
 
 /*
- * A late write only affects a detached disk. A late read into the
- * application's pages would corrupt memory, so only bounced reads are aborted.
+ * A late write only affects a detached disk, but needs bvecs of its own. A late
+ * read into the application's pages would corrupt memory.
  */
 static bool drbd_req_can_abort(const struct drbd_req *req)
 {
-	if (req->bounced || !(req->r.state & DRBD_REQ_WRITE))
-		return req->bounced;
+	if (req->bounced)
+		return true;
+	if (!(req->r.state & DRBD_REQ_WRITE))
+		return false;
 	return req->bvecs || !req->r.size || req->r.state & DRBD_REQ_DISCARD;
 }
 
@@ -1004,6 +1034,7 @@ void drbd_log_append(struct drbd_req *req)
 	list_add_tail(&req->log, &res->log);
 	if (req->r.state & DRBD_REQ_WRITE)
 		list_add_tail(&req->writes, &res->writes);
+	req->sent = get_jiffies_64();
 	if (!delayed_work_pending(&res->timeout_work))
 		queue_delayed_work(drbd_wq, &res->timeout_work, HZ);
 	drbd_request_mark_logged(&req->r,

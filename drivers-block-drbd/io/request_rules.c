@@ -2,13 +2,11 @@
 /*
  * State machine of an application request
  *
- * All events go through drbd_request_event(). They come from the submitter,
- * local completion, the senders, ack processing and transfer log walks, in
- * almost any order, so the handlers look at the state bits and assume no
- * particular history.
+ * Events go through drbd_request_event(). They come in almost any order, so the
+ * handlers look at the state bits and assume no particular history.
  *
- * Peers are not trusted: a reply that does not fit the request's state is a
- * protocol error and changes nothing.
+ * A reply that does not fit the request's state is a protocol error and changes
+ * nothing.
  */
 
 #include <linux/bits.h>
@@ -159,7 +157,11 @@ static void req_sender_event(struct drbd_request_change *to,
 	to->net &= ~DRBD_REQ_NET_SENDING;
 }
 
-/* A peer can only reply to what is or was being sent on this connection. */
+/*
+ * Was it released to the sender on this connection? A reply can overtake
+ * DRBD_REQ_EV_SENT_OK. One that even precedes the packet is not detected: it is
+ * no worse than any other false ack, as a queued write keeps its pages.
+ */
 static bool req_reply_expected(u32 state, u16 net)
 {
 	return drbd_request_net_carries(state, net) && net & NET_READY &&
@@ -171,7 +173,7 @@ static void req_got_ack(struct drbd_request_change *to,
 {
 	bool recv = event == DRBD_REQ_EV_RECV_ACK;
 
-	/* All acks of an epoch precede its barrier ack. */
+	/* No ack may follow the barrier ack of its epoch. */
 	if (!drbd_request_writes(to->state) ||
 	    !req_reply_expected(to->state, to->net) || to->net & NET_DONE ||
 	    (recv && !(to->net & NET_EXP_RECV))) {
@@ -249,7 +251,9 @@ static void req_got_barrier_ack(struct drbd_request_change *to)
 
 /*
  * Treat whatever the peer has not confirmed as stable as not written. A read
- * that is being received is left to the receiver.
+ * that is being received is left to the receiver. Only
+ * DRBD_REQ_EV_SUSPEND_CANCEL can find one, as the receiver itself reports the
+ * loss of its connection, after it has stopped receiving.
  */
 static void req_drop_peer(struct drbd_request_change *to)
 {
@@ -299,6 +303,7 @@ static void req_resend(struct drbd_request_change *to)
 	if (!drbd_request_net_unconfirmed(to->net) ||
 	    !(to->net & DRBD_REQ_NET_LOST))
 		return;
+	/* It has acknowledged the write, and has not rebooted since. */
 	if (!(to->net & NET_PENDING)) {
 		to->net |= NET_DONE;
 		return;
@@ -316,6 +321,7 @@ static void req_state_event(struct drbd_request_change *to,
 
 	switch (event) {
 	case DRBD_REQ_EV_COMPLETION_RESUME:
+		/* Also if unconfirmed: lost peers are back or given up now. */
 		to->state &= ~DRBD_REQ_HELD;
 		return;
 	case DRBD_REQ_EV_GENERATION_CONFIRMED:
@@ -365,8 +371,8 @@ void drbd_request_init(struct drbd_request *req, u32 state, u32 size)
 /*
  * Record that @req was appended to the transfer log (empty flushes are not).
  * @unsettled and @logged describe the previous write: writes settle and leave
- * the log strictly in order. Reads are only logged so that they are found when
- * a connection is lost.
+ * the log strictly in order. A failed read is only retried if it is marked, so
+ * call this also for one that goes to the local disk and is not in the log.
  */
 void drbd_request_mark_logged(struct drbd_request *req, bool unsettled,
 			      bool logged)
@@ -413,8 +419,8 @@ bool drbd_request_receive(struct drbd_request *req, int node, bool begin)
  * @req: the request; the caller serializes its events
  * @event: the event
  * @node: node id of the peer concerned, or %DRBD_NO_NODE
- * @hold: for an ack: the write belongs to a data generation that no peer has
- *	confirmed yet, so it must not complete
+ * @hold: for an ack: keep the write incomplete, as its data generation is
+ *	unconfirmed and a peer with the previous one may yet have to take over
  *
  * Connection loss must be delivered to the whole transfer log, including
  * entries that are done for that peer. The peer forgets their dagtags, so a
@@ -473,7 +479,7 @@ u32 drbd_request_event(struct drbd_request *req, enum drbd_request_event event,
 
 /*
  * The sender uses the pages of a write until it is dequeued, whatever was acked
- * or lost meanwhile. A read has no pages to send.
+ * or lost meanwhile. A queued read is released as soon as it is done.
  */
 static unsigned int net_completion_refs(u32 state, u16 net)
 {
@@ -483,25 +489,22 @@ static unsigned int net_completion_refs(u32 state, u16 net)
 	return !!(net & NET_PENDING) + ((net & NET_QUEUED) && needs_pages);
 }
 
-static bool req_local_state_is(u32 state, u32 bits)
+/* An aborted bio may never end, so it counts like one that has failed. */
+static bool req_waits_for_disk(u32 state)
 {
-	return (state & (DRBD_REQ_LOCAL_PENDING | DRBD_REQ_LOCAL_ABORTED)) ==
-	       bits;
+	return state & DRBD_REQ_LOCAL_PENDING &&
+	       !(state & DRBD_REQ_LOCAL_ABORTED);
 }
 
 static unsigned int req_completion_refs(u32 state)
 {
 	return !!(state & DRBD_REQ_SUBMITTING) + !!(state & DRBD_REQ_HELD) +
-	       req_local_state_is(state, DRBD_REQ_LOCAL_PENDING);
+	       req_waits_for_disk(state);
 }
 
-/* An aborted bio that is still in flight keeps its activity log extents. */
 static unsigned int req_done_refs(u32 state)
 {
-	bool late = req_local_state_is(state, DRBD_REQ_LOCAL_PENDING |
-				       DRBD_REQ_LOCAL_ABORTED);
-
-	return (!(state & DRBD_REQ_FINISHED) || late) +
+	return !(state & DRBD_REQ_FINISHED) +
 	       !!(state & DRBD_REQ_PREV_UNSETTLED);
 }
 
@@ -645,19 +648,15 @@ bool drbd_request_in_progress(const struct drbd_request *req)
 }
 
 /**
- * drbd_request_early_peer_ack() - send the peer ack of a suspended write early
+ * drbd_request_early_peer_ack() - prepare the peer ack of a held write
  * @req: a write on the transfer log
  * @own_id: local node id
  * @nodes: result: mask of the nodes that have it, for P_PEER_ACK
  * @sent: result: mask of the peers to send it to; they expect no further one
  *
- * While I/O is suspended, a write stays on the transfer log without a peer ack,
- * even if all reachable nodes have it. But a sync target waits for that ack
- * (see drbd_flush_target_waiting()), and I/O may be waiting for that target.
- *
- * The target's source may be a peer that was lost before it got the write.
- * Resending it there does not restore it on the target, so the write is marked
- * DRBD_REQ_IN_DOUBT, and a node without a good disk retries it.
+ * Resending the write to a lost peer is no longer enough after this: a node in
+ * @nodes may be resynced from that peer first, and lose the write. So the write
+ * is marked DRBD_REQ_IN_DOUBT, and a node without a good disk retries it.
  *
  * Return: false if the local disk or a connected peer has not finished it.
  */
@@ -679,6 +678,7 @@ bool drbd_request_early_peer_ack(struct drbd_request *req, int own_id,
 			*nodes &= ~drbd_node_mask(node);
 			req->state |= DRBD_REQ_IN_DOUBT;
 		}
+		/* Keep drbd_request_sent_nodes() from naming it again. */
 		if (*sent & drbd_node_mask(node))
 			req->net[node] &= ~NET_SENT;
 	}
@@ -718,9 +718,9 @@ static bool req_any_replica_ok(const struct drbd_request *req)
 
 /*
  * At least one disk has the write. If none of those is UpToDate, the next
- * resync would undo it, so it is restarted. Likewise if a peer became UpToDate
- * while the write was held: without an UpToDate local disk, no resync would
- * bring it there.
+ * resync would undo it: it fails if an UpToDate disk has refused it, and is
+ * restarted otherwise. It is also restarted if the local disk is not UpToDate
+ * and an UpToDate peer has missed it, as no resync would bring it there.
  */
 static enum drbd_request_outcome
 req_write_outcome(const struct drbd_request *req,
@@ -733,9 +733,9 @@ req_write_outcome(const struct drbd_request *req,
 
 	if (verdict->untracked)
 		return DRBD_REQ_RESTART;
-	if (verdict->stale_here &&
-	    (req->state & DRBD_REQ_IN_DOUBT ||
-	     (u32)~(verdict->stale | req->peers)))
+	if (verdict->stale_here && (u32)~(verdict->stale | req->peers))
+		return DRBD_REQ_RESTART;
+	if (verdict->stale_here && req->state & DRBD_REQ_IN_DOUBT)
 		return DRBD_REQ_RESTART;
 	if (!verdict->stale_here) {
 		if (req->state & DRBD_REQ_LOCAL_OK)
@@ -757,7 +757,7 @@ req_write_outcome(const struct drbd_request *req,
 	return refused ? DRBD_REQ_ERROR : DRBD_REQ_RESTART;
 }
 
-/* Was a peer lost that got the data? Then no disk may be at fault. */
+/* Was a recipient of the write lost? A retry may then succeed. */
 static bool req_recipient_lost(const struct drbd_request *req)
 {
 	int node;
@@ -865,11 +865,12 @@ void drbd_request_bitmap_plan(const struct drbd_request *req,
 }
 
 /*
- * Send or skip P_OUT_OF_SYNC? Normally only a @newly set bit is announced. But
- * a sync target may lack a bit that is set here: a third node's P_PEERS_IN_SYNC
- * cleared it on both, and the target's bitmap, sent earlier, set it here again.
- * So nothing is skipped if the peer may be our target. That includes
- * Established and PausedSyncT, as the target of a grown area starts on its own.
+ * Send or skip P_OUT_OF_SYNC? It is needed if the write has @newly set a bit.
+ * A peer that resyncs from us may also lack a bit that was already set here: a
+ * third node's P_PEERS_IN_SYNC cleared it on both nodes, and the peer's bitmap,
+ * sent earlier, set it here again. So nothing is skipped if the peer may be our
+ * sync target. That includes Established and PausedSyncT, because after the
+ * device has grown, a peer starts to resync the new area without asking us.
  */
 enum drbd_request_event drbd_request_oos_event(enum drbd_repl repl, bool newly)
 {

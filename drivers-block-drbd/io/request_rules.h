@@ -30,7 +30,7 @@ enum drbd_req_net_bits {
 	DRBD_REQ_NET_IN_SYNC = BIT(7),
 	DRBD_REQ_EXP_RECV_ACK = BIT(8),		/* protocol B */
 	DRBD_REQ_EXP_WRITE_ACK = BIT(9),	/* protocol C */
-	/* carries write data, in any protocol */
+	/* carries write data; every protocol confirms that by a barrier ack */
 	DRBD_REQ_EXP_BARRIER_ACK = BIT(10),
 	/*
 	 * its connection was lost; replies on a later connection do not refer
@@ -62,7 +62,8 @@ enum drbd_request_bits {
 	DRBD_REQ_DISCARD = BIT(5),		/* discard or write-zeroes */
 	DRBD_REQ_READ_AHEAD = BIT(6),
 	DRBD_REQ_IN_AL = BIT(7),		/* holds activity log extents */
-	DRBD_REQ_ON_LOG = BIT(8),		/* is or was in transfer log */
+	/* is or was in the transfer log, or is a local read that may retry */
+	DRBD_REQ_ON_LOG = BIT(8),
 	DRBD_REQ_POSTPONED = BIT(9),		/* retry as a new request */
 	DRBD_REQ_HELD = BIT(10),		/* until I/O is resumed */
 	DRBD_REQ_UNCONFIRMED = BIT(11),		/* held for a new UUID's ack */
@@ -76,23 +77,23 @@ enum drbd_request_bits {
 
 /* What the caller has to do after an event */
 enum drbd_request_effects {
-	DRBD_REQ_FX_LOCAL_ADD = BIT(0),		/* note the submission time */
+	DRBD_REQ_FX_LOCAL_ADD = BIT(0),		/* disk-timeout starts now */
 	DRBD_REQ_FX_LOCAL_COUNT = BIT(1),	/* add to the statistics */
 	DRBD_REQ_FX_LOCAL_LOG = BIT(2),		/* log error, set all slots */
 	DRBD_REQ_FX_LOCAL_LATE = BIT(3),	/* log completion after abort */
 	DRBD_REQ_FX_ALL_OUT_OF_SYNC = BIT(4),	/* set bits in all slots */
-	DRBD_REQ_FX_PENDING_INC = BIT(5),
+	DRBD_REQ_FX_PENDING_INC = BIT(5),	/* a reply is now awaited */
 	DRBD_REQ_FX_PENDING_DEC = BIT(6),
-	DRBD_REQ_FX_FLIGHT_ADD = BIT(7),	/* data is now in flight */
+	DRBD_REQ_FX_FLIGHT_ADD = BIT(7),	/* counts towards cong-fill */
 	DRBD_REQ_FX_FLIGHT_SUB = BIT(8),
 	DRBD_REQ_FX_WAKE_SENDER = BIT(9),
 	DRBD_REQ_FX_AHEAD_EXIT = BIT(10),	/* Ahead mode may end */
-	DRBD_REQ_FX_QUEUED_BEGIN = BIT(11),	/* was queued for the sender */
-	DRBD_REQ_FX_BARRIER_EARLY = BIT(12),	/* barrier ack overtook ack */
-	DRBD_REQ_FX_PROTOCOL_ERROR = BIT(13),	/* nothing was changed */
+	DRBD_REQ_FX_QUEUED_BEGIN = BIT(11),	/* an idle sender starts here */
+	DRBD_REQ_FX_BARRIER_EARLY = BIT(12),	/* warn: it overtook the ack */
+	DRBD_REQ_FX_PROTOCOL_ERROR = BIT(13),	/* drop the connection */
 	DRBD_REQ_FX_MISUSE = BIT(14),		/* driver bug: invalid event */
-	DRBD_REQ_FX_COMPLETE = BIT(15),		/* drbd_request_complete() */
-	DRBD_REQ_FX_DONE = BIT(16),		/* drbd_request_settle() */
+	DRBD_REQ_FX_COMPLETE = BIT(15),		/* complete the master bio */
+	DRBD_REQ_FX_DONE = BIT(16),		/* settle the request */
 	DRBD_REQ_FX_UNLOG = BIT(17),		/* remove from transfer log */
 	DRBD_REQ_FX_AL_PUT = BIT(18),		/* put activity log extents */
 };
@@ -135,7 +136,7 @@ struct drbd_request_verdict {
 	bool stale_here; /* for a write: the local disk is not UpToDate */
 	/* for a write: mask of all nodes except the UpToDate peers */
 	u64 stale;
-	/* a disk lacks the write, and the UUIDs do not show that yet */
+	/* a disk has missed the write, and no new UUID records that yet */
 	bool untracked;
 	enum drbd_request_outcome outcome; /* result: what to do with the bio */
 	int error; /* result: negative errno, 0 unless @outcome is an error */

@@ -14,9 +14,9 @@
 
 /*
  * The current UUID is only rotated while I/O is not suspended, since the
- * rotation may turn out to be unnecessary on resume. Without quorum or data it
- * stays pending for the next successful write. A request admitted with
- * @state->io_error set must be failed, whatever the state is by then.
+ * rotation may turn out to be unnecessary on resume. Nor is it rotated for a
+ * request that is going to fail. One that is admitted with @state->io_error set
+ * must therefore be failed, whatever the state is by then.
  */
 enum drbd_admission drbd_admit_request(const struct drbd_admit_state *state)
 {
@@ -52,7 +52,10 @@ enum drbd_write_send_mode drbd_route_write(const struct drbd_pd_vals *pd)
 	if (drbd_state_replicates(pd))
 		return DRBD_SEND_DATA;
 
-	/* A paused source may not know yet that its target is Inconsistent. */
+	/*
+	 * The target of a paused resync still counts as Consistent until its
+	 * P_STATE arrives.
+	 */
 	if (pd->repl == DRBD_R_AHEAD || pd->repl == DRBD_R_WF_BITMAP_S ||
 	    (pd->repl == DRBD_R_PAUSED_SYNC_S && pd->disk == DRBD_D_CONSISTENT))
 		return DRBD_SEND_OUT_OF_SYNC;
@@ -125,9 +128,10 @@ bool drbd_read_prefers_remote(enum drbd_read_policy policy, u64 sector,
  * this: a blocked request stays in the interval tree until its blockers are
  * gone.
  *
- * An application write waits for an overlapping resync request. The exception
- * is a write from the peer of that resync, as long as the request is neither
- * answered nor submitted: the answer would be queued behind the write.
+ * An application write waits for an overlapping resync request, with two
+ * exceptions while that is not submitted. A write from the peer of that resync
+ * does not wait for an unanswered request, as the answer would be queued behind
+ * the write. And a peer write does not wait for a resync read that came later.
  */
 
 static bool iv_is_app_write(const struct drbd_interval_state *i)
@@ -154,9 +158,10 @@ static bool iv_same_peer(const struct drbd_interval_state *a,
 }
 
 /*
- * A local write, or a peer write that yields, waits until the replicas agree on
- * the order. A reserved verify waits until @old leaves the tree, anything else
- * only until the backing device has completed.
+ * A local write waits until @old has completed to the application or left the
+ * tree, so that replicas agree on the order. Others only wait for the disk.
+ * A reserved verify waits until @old leaves the tree.
+ * A peer write that yields waits like a local one.
  */
 static bool interval_finished(const struct drbd_interval_state *new,
 			      const struct drbd_interval_state *old)
@@ -171,9 +176,9 @@ static bool interval_finished(const struct drbd_interval_state *new,
 }
 
 /*
- * Was @a inserted before @b? A peer write and a resync read go in that order:
- * the sync target may already have the write that still waits here, and must
- * not get older data. Local writes are only sent once they are submitted.
+ * Was @a inserted before @b? That orders a peer write and a resync read: the
+ * sync target may already have a write that still waits here, and must not get
+ * older data. A local write that waits has not been sent to anyone.
  */
 static bool interval_older(const struct drbd_interval_state *a,
 			   const struct drbd_interval_state *b)
@@ -223,6 +228,7 @@ enum drbd_conflict drbd_interval_conflict(const struct drbd_interval_state *new,
 		   old->kind == DRBD_INTERVAL_PEERS_IN_SYNC) {
 		return DRBD_CONFLICT_NONE;
 	}
+	/* That peer has issued the write, so its reply will include it. */
 	if (send_only && old->kind == DRBD_INTERVAL_PEER_WRITE &&
 	    iv_same_peer(new, old))
 		return DRBD_CONFLICT_NONE;
@@ -284,21 +290,6 @@ bool drbd_ahead_state_first(bool *out_of_sync_mode, enum drbd_epoch_entry entry)
 		return false;
 	*out_of_sync_mode = wanted;
 	return true;
-}
-
-/*
- * Enter or leave Behind, given the replication state that the peer reports. An
- * 8.4 peer that leaves Ahead signals SyncSource with P_SYNC_UUID instead.
- */
-enum drbd_behind_action drbd_behind_transition(enum drbd_repl repl,
-					       enum drbd_repl peer_repl)
-{
-	if (peer_repl == DRBD_R_AHEAD)
-		return repl == DRBD_R_BEHIND ? DRBD_BEHIND_NOTHING :
-					       DRBD_BEHIND_ENTER;
-	if (repl == DRBD_R_BEHIND && drbd_repl_is_source(peer_repl))
-		return DRBD_BEHIND_LEAVE;
-	return DRBD_BEHIND_NOTHING;
 }
 
 /*

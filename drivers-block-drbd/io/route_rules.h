@@ -63,7 +63,7 @@ enum drbd_interval_kind {
 	DRBD_INTERVAL_RESYNC_WRITE,
 	DRBD_INTERVAL_RESYNC_READ,	/* read for a resync, as sync source */
 	DRBD_INTERVAL_VERIFY,		/* read for an online verify */
-	/* short lock while peers are declared in sync */
+	/* keeps writes out while the range is declared in sync on peers */
 	DRBD_INTERVAL_PEERS_IN_SYNC,
 };
 
@@ -98,8 +98,8 @@ enum drbd_conflict {
 	/* the existing one is a verify; invalidate its result */
 	DRBD_CONFLICT_MARK,
 	/*
-	 * wait for the existing one; a new verify that is not reserved
-	 * invalidates its own result instead
+	 * wait for the existing one; a new verify usually invalidates its own
+	 * result instead
 	 */
 	DRBD_CONFLICT_WAIT,
 };
@@ -110,21 +110,8 @@ enum drbd_conflict drbd_interval_conflict(const struct drbd_interval_state *new,
 void drbd_interval_unblock(struct drbd_interval_state *i);
 bool drbd_conflict_two_primaries(const struct drbd_interval_state *old);
 
-/* Reaction to the peer's replication state */
-enum drbd_behind_action {
-	DRBD_BEHIND_NOTHING,	/* no change */
-	DRBD_BEHIND_ENTER, /* become Behind, with the disk at most Outdated */
-	/*
-	 * become Inconsistent at once, as data may follow, and SyncTarget when
-	 * nothing is in flight
-	 */
-	DRBD_BEHIND_LEAVE,
-};
-
 bool drbd_ahead_state_first(bool *out_of_sync_mode,
 			    enum drbd_epoch_entry entry);
-enum drbd_behind_action drbd_behind_transition(enum drbd_repl repl,
-					       enum drbd_repl peer_repl);
 bool drbd_resync_peer_is_target(enum drbd_repl repl, u8 told);
 
 #endif

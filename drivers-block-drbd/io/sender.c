@@ -31,7 +31,7 @@
 static bool disable_sendpage;
 module_param(disable_sendpage, bool, 0644);
 MODULE_PARM_DESC(disable_sendpage,
-		 "Copy all data to the socket instead of passing page references");
+		 "Copy block data to the socket instead of passing its pages");
 
 /* What to send for one request; sampled under the state lock. */
 struct drbd_send_entry {
@@ -53,7 +53,8 @@ struct drbd_send_entry {
  * packets are gathered while the data stream is locked, and sent in one call.
  */
 struct drbd_send_batch {
-	struct drbd_send_entry entry[SEND_BATCH];	/* under out.sending */
+	/* protected by &drbd_outgoing.sending */
+	struct drbd_send_entry entry[SEND_BATCH];
 	struct bio_vec vec[3 * SEND_BATCH];
 	unsigned int vecs;
 	size_t bytes;
@@ -444,8 +445,8 @@ static bool drbd_sender_has_work(struct drbd_connection *conn)
 }
 
 /*
- * Send the first @n entries of &drbd_outgoing.batch, and unlock the data
- * stream. Returns drbd_sender_has_work(), or a negative errno.
+ * Send the first @n entries of &drbd_outgoing.batch and unlock the data stream.
+ * Returns drbd_sender_has_work(), or a negative errno.
  */
 static int drbd_sender_send_batch(struct drbd_connection *conn, unsigned int n)
 {
@@ -463,7 +464,7 @@ static int drbd_sender_send_batch(struct drbd_connection *conn, unsigned int n)
 	 */
 	rv = drbd_send_flush_unlock(conn) ?: rv;
 	batch[n - 1].error = rv;
-	/* drbd_send_current_state() leaves these errors to its caller. */
+	/* Failing to encode a P_STATE has not dropped the connection yet. */
 	if (rv == -EOPNOTSUPP || rv == -EINVAL)
 		drbd_conn_lost(conn, DRBD_C_PROTOCOL_ERROR);
 	spin_lock_irqsave(&conn->res->st.lock, irq);
@@ -656,7 +657,7 @@ static void drbd_run_jobs(struct drbd_connection *conn, struct list_head *jobs,
 
 	while ((job = drbd_dequeue_job(conn, jobs))) {
 		job->run(conn, job, cancel);
-		/* Leave the room in the backlog to those who must not wait. */
+		/* Keep the jobs from filling the backlog; we may wait here. */
 		if (jobs == &conn->out.jobs)
 			drbd_backlog_send(conn);
 	}
@@ -682,7 +683,7 @@ static void drbd_sender_work(struct kthread_work *work)
 	} while (drbd_sender_process_log(conn) > 0);
 }
 
-/* Send one batch without waiting. Returns true if work is left. */
+/* Send a batch that need not wait for the peer. Returns true if more is due. */
 static bool drbd_sender_run_inline(struct drbd_connection *conn)
 {
 	unsigned int n = 0;
@@ -1001,8 +1002,7 @@ static bool drbd_congested(struct drbd_connection *conn,
 	struct drbd_peer_device *pd;
 	unsigned long i;
 
-	if (conn->link.version < PROTO_AHEAD ||
-	    drbd_req_disk(dev) != DRBD_D_UP_TO_DATE)
+	if (conn->link.version < PROTO_AHEAD)
 		return false;
 	xa_for_each(&conn->peer_devices, i, pd) {
 		/* On a resync target, in_flight counts requests, not data. */
@@ -1024,8 +1024,9 @@ static bool drbd_congested(struct drbd_connection *conn,
 
 /*
  * Called for each write queued for the peer. If a congestion threshold is
- * reached, schedule drbd_ahead_work(); this write is still replicated. Until
- * the link has drained, other UpToDate volumes follow as they are written to.
+ * reached, schedule drbd_ahead_work(); this write is still replicated. While
+ * &drbd_outgoing.congested is set, other UpToDate volumes follow as they are
+ * written to.
  */
 void drbd_ahead_check(struct drbd_connection *conn, struct drbd_device *dev)
 {
@@ -1084,7 +1085,10 @@ void drbd_ahead_work(struct work_struct *work)
 	/* The link may have drained in the meantime. */
 	if (conn->out.up && conn->out.congested && conn->out.in_flight)
 		action = conn->conf.on_congestion;
-	/* A pending detach or invalidate may rely on the peer's disk. */
+	/*
+	 * Ahead outdates the peer's disk, on which a detach or invalidate that
+	 * is being committed may rely.
+	 */
 	if (action == DRBD_CONGESTION_PULL_AHEAD &&
 	    drbd_twopc_in_progress(conn->res) &&
 	    (drbd_conn_is_84(conn) ||
@@ -1120,7 +1124,10 @@ void drbd_ahead_work(struct work_struct *work)
 /* Delay before leaving Ahead, to avoid flapping with each burst */
 #define AHEAD_EXIT_MS	1000
 
-/* Schedule the resync that ends Ahead mode, if the link has drained. */
+/*
+ * The congestion is over once the link has drained.
+ * Then schedule the resync that ends Ahead mode.
+ */
 void drbd_ahead_check_drained(struct drbd_connection *conn)
 {
 	struct drbd_peer_device *pd;

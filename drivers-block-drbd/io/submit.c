@@ -2,13 +2,14 @@
 /*
  * Application request submission
  *
- * A bio waits until the state admits it, then becomes a request. A write next
- * waits for its activity log extents and for overlapping requests. Finally, in
- * one critical section, it gets its dagtag and epoch, and the local disk and
- * the peers that receive it are chosen.
+ * A bio waits until the state admits it, and then becomes a request.
+ * A write next waits for its activity log extents and for overlapping requests.
+ * Finally, in one critical section, it gets its dagtag and epoch, and the local
+ * disk and the peers that receive it are chosen.
  *
  * If nothing has to be waited for, all of that is a single critical section,
- * which a batch of writes shares. Reads from a healthy disk skip it altogether.
+ * which a batch of writes shares.
+ * Reads from a healthy disk skip it altogether.
  */
 
 #include <linux/bio.h>
@@ -30,12 +31,13 @@
 #define BATCH_BYTES	SZ_128K
 /* With this many writes in flight, further ones are batched by the worker. */
 #define BUSY_WRITES	2
-/* With more, it pauses as long as starting this many takes, up to a limit. */
+/* The worker pauses as long as it takes to start this many writes of 4 KiB. */
 #define GATHER_WRITES	4
+/* Upper limit of that time, in microseconds */
 #define GATHER_MAX_US	1000
-/* It stops that after this many batches with few writes in flight. */
+/* Pausing ends after this many batches with few writes in flight. */
 #define GATHER_BATCHES	16
-/* A lower max-io-depth is enforced for local reads too. */
+/* The default max-io-depth; a lower one rules out direct reads. */
 #define DIRECT_READ_DEPTH	8000
 
 /* A read that goes to the backing device without a struct drbd_req */
@@ -46,7 +48,7 @@ struct drbd_direct_read {
 };
 
 static struct bio_set drbd_clone_bio_set;
-/* Its own workqueue: drbd_request_work() waits for memory that others free. */
+/* Not shared: its work waits for memory that other work items free. */
 static struct workqueue_struct *submit_wq;
 
 int drbd_submit_init(void)
@@ -267,7 +269,7 @@ static void drbd_req_bounce_endio(struct bio *bio)
 	drbd_req_local_complete(bio);
 }
 
-/* Defer to a worker what sleeps: a discard, zeroing, or a retried write. */
+/* Leave a request whose submission sleeps to drbd_req_discard_work(). */
 static void drbd_req_queue_discard(struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
@@ -322,10 +324,10 @@ static struct drbd_req *drbd_req_next_discard(struct drbd_device *dev)
 
 	guard(spinlock_irq)(&dev->res->st.lock);
 	req = list_first_entry_or_null(&dev->discards, struct drbd_req, entry);
-	if (req) {
-		list_del_init(&req->entry);
-		req->at_disk = get_jiffies_64();
-	}
+	if (!req)
+		return NULL;
+	list_del_init(&req->entry);
+	req->at_disk = get_jiffies_64();
 	return req;
 }
 
@@ -422,7 +424,10 @@ static void drbd_req_assign_dagtag_epoch(struct drbd_req *req)
 	req->epoch = drbd_epoch_add(&res->epoch, req->r.size);
 }
 
-/* The UpToDate peers have flushed: the flush succeeds even without a disk. */
+/*
+ * Let a flush succeed even without a disk if there is an UpToDate peer. Those
+ * with protocol C have flushed; with A and B, the flush does not wait for that.
+ */
 static void drbd_req_flush_mark_peers(struct drbd_req *req)
 {
 	u64 nodes;
@@ -458,7 +463,7 @@ static u32 drbd_oldest_unstable_epoch(struct drbd_resource *res)
 /*
  * An empty flush is not sent. The completion of a write closes its epoch, and
  * peers flush before they send P_BARRIER_ACK. So a flush has to wait only until
- * the epochs before its own are acknowledged.
+ * the peers with protocol C have acknowledged the epochs before its own.
  *
  * The caller drops the state lock with drbd_req_unlock().
  */
@@ -477,8 +482,9 @@ void drbd_release_flushes(struct drbd_resource *res)
 		if (!drbd_epoch_reached(unstable, req->epoch))
 			break;
 		/*
-		 * Requests for a lost peer are cancelled when another volume
-		 * fails its I/O. That peer can take over until the new UUID.
+		 * A lost peer may not have flushed, and can be promoted until
+		 * there is a new current UUID. Its requests no longer hold up
+		 * the flush if another volume's failure has cancelled them.
 		 */
 		if (io->suspended && !io->error &&
 		    (!io->accessible ||
@@ -719,7 +725,7 @@ static int drbd_read_pick_peer(struct drbd_req *req, bool local)
 		if (!conn->out.up || !sp || sp->old.disk != DRBD_D_UP_TO_DATE ||
 		    !conn->conf.allow_remote_read)
 			continue;
-		/* With a bitmap UUID it has older data, even if UpToDate. */
+		/* A bitmap UUID means that our disk has the newer data. */
 		if (local && dev->uuids.slots[i].uuid)
 			continue;
 		if (conn->conf.wire_protocol == DRBD_PROTOCOL_A)
@@ -772,7 +778,7 @@ static void drbd_req_begin_read(struct drbd_req *req, struct bio_list *submit)
 		drbd_req_drop_local_bio(req);
 		req->r.error = -EIO;
 	} else if (peer == DRBD_NO_NODE) {
-		/* Not logged, but DRBD_REQ_ON_LOG has a failed read retried. */
+		/* Only the flag, without which a failed read is not retried. */
 		drbd_request_mark_logged(&req->r, false, false);
 		drbd_req_event(req, DRBD_REQ_EV_LOCAL_SUBMIT, DRBD_NO_NODE,
 			       false);
@@ -984,7 +990,7 @@ static void drbd_req_start(struct drbd_req *req, struct bio_list *submit)
 
 /*
  * Start a batch of @bios in one critical section; the rest stays on the list.
- * Only the first may wait for memory, as the others would do so holding some.
+ * Only the first may wait for a mempool: the others would do so holding some.
  */
 static void drbd_submit_batch(struct drbd_device *dev, struct bio_list *bios,
 			      bool admitted)
@@ -1030,13 +1036,17 @@ static void drbd_submit_defer(struct drbd_device *dev, struct bio_list *bios)
 }
 
 /*
- * Starting @blocks of 4 KiB has taken @ns. Much of that is spent once per
- * batch, so with a deep queue, let the next batch fill. The pause follows the
- * speed of the CPU, not the latency of the peers, and shrinks as batches or
- * writes get larger.
+ * Sleep after a batch of writes if the queue is deep, so that the next batch is
+ * larger. That saves CPU time, because taking the state lock and calling the
+ * transport cost about the same for a batch as for a single write.
  *
- * If the submitter is the bottleneck, the queue looks shallow although it is
- * not. So this only ends after several batches with few writes in flight.
+ * Starting the last batch took @ns nanoseconds, and its size was @blocks times
+ * 4 KiB. Sleep as long as GATHER_WRITES writes of 4 KiB take at that rate. The
+ * sleep is thus shorter on a fast CPU, and if the batches are large already.
+ *
+ * The queue counts as deep if more than BUSY_WRITES writes are in flight. But
+ * an application that is limited by its CPU often has fewer, even if it does
+ * not wait for them. So keep sleeping for GATHER_BATCHES more batches.
  */
 static void drbd_gather_writes(struct drbd_device *dev, u64 ns,
 			       unsigned int blocks)
@@ -1101,7 +1111,7 @@ static bool drbd_req_process_waiting(struct drbd_device *dev)
 	struct bio *bio;
 	bool write;
 
-	/* Adding to the list is always followed by queueing this work. */
+	/* Whoever adds the first bio queues this work. */
 	if (!READ_ONCE(dev->waiting.head))
 		return false;
 	spin_lock_irqsave(&dev->res->st.lock, irq);
@@ -1278,6 +1288,7 @@ static bool drbd_plug_write(struct drbd_device *dev, struct bio_list *bios)
 		plug->queue = &dev->disk->queue->q_usage_counter;
 		percpu_ref_get(plug->queue);
 	}
+	/* Round small bios up, so that BATCH_BIOS of them fill the plug. */
 	plug->bytes += clamp(bio_list_peek(bios)->bi_iter.bi_size,
 			     BATCH_BYTES / BATCH_BIOS, BATCH_BYTES);
 	bio_list_merge_init(&plug->bios, bios);

@@ -7,8 +7,9 @@
  *
  * A write to an active extent normally takes no lock, and overtakes those that
  * wait for a transaction. Only when a write finds no slot do all later ones
- * queue behind it. They could otherwise keep all slots busy, and on a Secondary
- * forever, as P_PEER_ACK releases extents in the order of the writes.
+ * queue behind it. They could otherwise keep all slots busy. On a Secondary
+ * that would last forever: P_PEER_ACK releases extents in the order of the
+ * writes, so those behind the waiting one never release theirs.
  *
  * A large write keeps its extents while it waits for more. Only the heads of
  * the queues for local and peer writes do so. Each needs up to
@@ -82,7 +83,7 @@ void drbd_actlog_detach(struct drbd_device *dev)
 	kvfree(memory);
 }
 
-/* Is a write waiting for a free slot, or for the log to reopen? */
+/* Is a write waiting to be given a slot? */
 static bool drbd_al_starving(const struct drbd_actlog *log)
 {
 	return !list_empty(&log->own) || !list_empty(&log->peers);
@@ -247,9 +248,11 @@ static int drbd_al_commit(struct drbd_device *dev)
 
 		spin_unlock_irq(&log->lock);
 		/*
-		 * The end of an attach sets DRBD_MDF_PRIMARY_IND and admits
-		 * writes at once. A crash would not resync one that is on the
-		 * disk before that flag.
+		 * The state change that ends an attach sets
+		 * DRBD_MDF_PRIMARY_IND only in memory, and admits writes. After
+		 * a crash, the log is ignored unless that flag is on disk.
+		 * After an error the disk is no longer usable, which ->got()
+		 * has to check in any case.
 		 */
 		if (!log->started)
 			drbd_md_sync(dev);
@@ -634,7 +637,7 @@ void drbd_bm_slot_to_node_map(struct drbd_device *dev, s8 *slot_node)
 }
 
 /*
- * A slot with cleared bits no longer has all changes since its bitmap UUID.
+ * Call drbd_bm_mark_partial_nodes() for the owners of the slots in @cleared.
  * Needs the state lock unless @cleared is 0.
  */
 static void drbd_bm_mark_partial(struct drbd_device *dev, u32 cleared)
@@ -654,8 +657,8 @@ static void drbd_bm_mark_partial(struct drbd_device *dev, u32 cleared)
 
 /*
  * Set all bits that the range touches in the slots @set, and clear those it
- * fully covers in the slots @clear. Clearing needs the state lock. @writer is
- * the peer whose write this is for, or DRBD_NO_NODE.
+ * fully covers in the slots @clear. Clearing needs the state lock.
+ * @writer is the peer whose write this is for, or DRBD_NO_NODE.
  */
 struct drbd_bm_changed drbd_oos_update_by(struct drbd_device *dev, int writer,
 					  u32 set, u32 clear, u64 sector,
@@ -668,7 +671,7 @@ struct drbd_bm_changed drbd_oos_update_by(struct drbd_device *dev, int writer,
 	spin_lock_irqsave(&dev->bm_lock, flags);
 	outer = drbd_bm_range_outer(&dev->bm.layout, sector, bytes);
 	inner = drbd_bm_range_inner(&dev->bm.layout, sector, bytes);
-	/* No bits may be cleared in a slot while it is being sent. */
+	/* The peer may have received the bits of a slot that is being sent. */
 	changed = drbd_bm_update(&dev->bm, set, outer, clear & ~dev->bm_sending,
 				 inner);
 	if (set && writer != DRBD_NO_NODE)
@@ -735,12 +738,13 @@ bool drbd_oos_unsaved(struct drbd_device *dev)
 }
 
 /*
- * The slots of @nodes lack bits for blocks that these nodes have. Another node
- * of the same generation may lack the blocks, so the slots cannot be used for
- * that node.
+ * Record that the slots of @nodes no longer have a bit for each block that has
+ * changed since their bitmap UUID, because these nodes have got some of them.
+ * Such a slot is still right for its owner. But it must not be used for another
+ * node that has the data of that UUID, and lacks those blocks.
  *
- * A disk that is not UpToDate gets blocks of later generations than its own. So
- * a slot without a UUID is incomplete too, should it get the current one.
+ * A disk that is not UpToDate gets blocks that are newer than its current UUID.
+ * So a slot without a UUID is marked too, in case it gets the current one.
  */
 void drbd_bm_mark_partial_nodes(struct drbd_device *dev, u64 nodes)
 {

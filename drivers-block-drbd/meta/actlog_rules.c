@@ -260,9 +260,9 @@ int drbd_al_range_init(struct drbd_al_range *range, u64 sector, u32 bytes)
 }
 
 /*
- * Reference @range if it lies in one active extent. Needs rcu_read_lock() or
- * the lock. Before replacing the log or relying on drbd_al_used() being 0, the
- * caller must stop new calls and wait for a grace period.
+ * Reference @range if it lies in one active extent. The caller holds the lock
+ * or rcu_read_lock(). Whoever replaces the log, or relies on drbd_al_used()
+ * being 0, must stop new calls and wait for a grace period first.
  */
 bool drbd_al_try_get(struct drbd_al *al, struct drbd_al_range *range)
 {
@@ -492,9 +492,10 @@ void drbd_al_disable(struct drbd_al *al)
 }
 
 /*
- * Resume writing transactions. Write the bitmap first, as extents were evicted
- * without that. DRBD_MDF_AL_DISABLED may be cleared once drbd_al_tr_begin() has
- * nothing left to write.
+ * Resume writing transactions. The caller writes the bitmap first, because the
+ * pages of the extents evicted meanwhile were not written, and lets no
+ * transaction end between that and this call. DRBD_MDF_AL_DISABLED may be
+ * cleared once drbd_al_tr_begin() has nothing left to write.
  */
 void drbd_al_enable(struct drbd_al *al)
 {

@@ -17,8 +17,10 @@
 #define DRBD_AL_CONTEXT		919
 
 /*
- * Limits of the al-extents option, the number of slots. The minimum leaves room
- * for two requests of DRBD_AL_REQUEST_EXTENTS that wait for each other's slots.
+ * Limits of the al-extents option, which is the number of slots.
+ *
+ * A request that waits for a slot keeps those that it has. The minimum lets two
+ * requests of DRBD_AL_REQUEST_EXTENTS do so without a deadlock.
  */
 #define DRBD_AL_EXTENTS_MIN	67
 #define DRBD_AL_EXTENTS_MAX	65534

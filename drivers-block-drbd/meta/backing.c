@@ -3,9 +3,9 @@
  * Backing device and metadata I/O
  *
  * Superblock and activity log are written one block at a time, and each block
- * is durable before anything that depends on it: the superblock before peers
- * are told, an activity log transaction before the writes it covers. That takes
- * REQ_PREFLUSH, for the data and bitmap the block relies on, and REQ_FUA.
+ * is durable when its write returns, so that a new UUID or an activity log
+ * transaction can precede the writes that it covers. That takes REQ_FUA, and
+ * REQ_PREFLUSH if the block relies on earlier writes.
  *
  * Bitmap pages are copied and written in batches, one at a time, so that writes
  * of a page cannot overtake each other. The activity log gets its turn between
@@ -14,7 +14,7 @@
  *
  * If the disk stops responding, waiters get an error while their I/O is still
  * in flight. Its buffers are left alone and the disk stays open until that I/O
- * completes.
+ * completes. A task that is blocked in submit_bio() is not released.
  */
 
 #include <linux/bio.h>
@@ -126,7 +126,7 @@ static int drbd_md_io_submit_wait(struct drbd_backing *backing,
 	if (err)
 		return err;
 	err = blk_status_to_errno(io->bio.bi_status);
-	/* Resynced blocks may be lost with the cache; keep their bits. */
+	/* Data may be lost with the cache, so no cleared bit may be written. */
 	if (err && flush)
 		WRITE_ONCE(backing->bitmap_failed, true);
 	bio_uninit(&io->bio);
@@ -229,7 +229,7 @@ static int drbd_backing_flush(struct drbd_backing *backing,
 	return drbd_md_io_submit_wait(backing, io);
 }
 
-/* Flush the cache of the data device. After an error, bitmap I/O fails too. */
+/* Flush the cache of the data device. */
 int drbd_data_flush(struct drbd_backing *backing)
 {
 	return drbd_backing_flush(backing, drbd_data_bdev(backing));
@@ -266,8 +266,9 @@ static void drbd_backing_free(struct drbd_backing *backing)
 
 /*
  * Open the data and metadata devices; @meta_failed tells which one an ERR_PTR()
- * is about. The caller validates @idx with drbd_md_check_device(), and sets
- * &drbd_backing.area after reading the superblock.
+ * is about. The caller validates @idx with drbd_md_check_device(). It sets the
+ * members minor, timeout, no_flush and flush_data before any I/O, and area
+ * after reading the superblock.
  */
 struct drbd_backing *drbd_backing_open(const char *data, const char *meta,
 				       int idx, bool *meta_failed)
@@ -290,8 +291,9 @@ struct drbd_backing *drbd_backing_open(const char *data, const char *meta,
 	backing->interruptible = true;
 	backing->block = (void *)__get_free_page(GFP_NOIO);
 	backing->spare = (void *)__get_free_page(GFP_NOIO);
-	if (!backing->block || !backing->spare ||
-	    bioset_init(&backing->bitmap_bios, 1, 0, BIOSET_NEED_BVECS) ||
+	if (!backing->block || !backing->spare)
+		goto free;
+	if (bioset_init(&backing->bitmap_bios, 1, 0, BIOSET_NEED_BVECS) ||
 	    mempool_init_kmalloc_pool(&backing->bitmap_copies,
 				      BITMAP_RESERVE_PAGES, DRBD_BM_PAGE_SIZE))
 		goto free;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Bitmap allocation, write-out, slot assignment and operations on whole slots
+ * Bitmap allocation, write-out and slots
  *
  * A peer keeps its slot until the forget-peer command. A new peer gets a vacant
  * slot, which has tracked all changes since the metadata was created; that is
@@ -69,10 +69,11 @@ fail:
 }
 
 /*
- * Write out changed bitmap pages; the caller holds a disk reference. They are
- * also flushed if &drbd_device.bits_set has changed. Operations on whole slots
- * do not change that counter, so their callers must flush if they need to. On
- * an error, fails the disk and returns false.
+ * Write out changed bitmap pages; the caller holds a disk reference. On an
+ * error, fails the disk and returns false.
+ *
+ * The pages are also flushed if &drbd_device.bits_set has changed. Operations
+ * on whole slots do not change it, so their callers must flush if they need to.
  */
 bool drbd_bitmap_write(struct drbd_device *dev)
 {
@@ -96,7 +97,7 @@ enum drbd_bm_op {
 	DRBD_BM_OP_MERGE,
 };
 
-/* Apply @op to @bits in the mask @slots; a copy or merge reads slot @from. */
+/* Apply @op to @bits in the mask @slots; @from is its source slot, if any. */
 static void drbd_bm_apply(struct drbd_device *dev, enum drbd_bm_op op,
 			  unsigned long slots, struct drbd_bm_range bits,
 			  int from)
@@ -278,6 +279,10 @@ static void drbd_bm_slot_copy_recheck(struct drbd_device *dev,
  * A third node may be wrong about the generation of a peer. After a crash, that
  * peer would match the old bitmap UUID and get the wrong blocks. So bits are
  * added before the superblock is written, and only removed after that.
+ *
+ * Writes go on meanwhile. One that misses both nodes of a copy sets its bit in
+ * both slots. One that reaches the node whose slot is copied makes that slot
+ * partial, which drbd_bm_slot_copy_recheck() notices.
  */
 void drbd_volume_move_bitmaps(struct drbd_device *dev,
 			      const struct drbd_bitmap_moves *moves)
@@ -458,7 +463,7 @@ int drbd_volume_forget_peer(struct drbd_device *dev, int node, u32 keep)
 	if (node == dev->res->node_id)
 		goto out;
 	spin_lock_irq(&dev->res->st.lock);
-	/* Writes that retire during the copy must already mark this slot. */
+	/* A peer ack that arrives during the copy must already set its bits. */
 	dev->forgotten |= drbd_node_mask(node);
 	slot = dev->uuids.slots[node].bitmap_index;
 	vacant = drbd_uuid_free_index(&dev->uuids);
@@ -469,7 +474,8 @@ int drbd_volume_forget_peer(struct drbd_device *dev, int node, u32 keep)
 		if (vacant >= 0)
 			drbd_bm_slot_copy(dev, vacant, slot);
 		else
-			drbd_bm_slot_fill(dev, slot, true);
+			drbd_bm_slots_set(dev, drbd_bm_slot_mask(slot),
+					  DRBD_BM_ALL_BITS);
 		/* Bitmap first: a crash in between leaves too many bits set. */
 		err = drbd_bm_write(dev->backing, &dev->bm, &dev->bm_lock);
 		if (err) {

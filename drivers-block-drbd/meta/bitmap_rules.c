@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The out-of-sync bitmap: geometry, bit operations and slot assignment
+ * The out-of-sync bitmap
  *
  * There is one bit per block and peer; the bits of one peer form a slot. Before
  * an extent is evicted from the activity log, its bits in all slots must be on
@@ -192,13 +192,13 @@ u32 drbd_bm_split_slots(const struct drbd_bm_layout *layout, unsigned int page,
  * on-disk layout, so bitmap I/O is plain page I/O.
  *
  * The weight of each slot, its number of set bits, is kept exact, because a
- * resync ends when it is zero. Only actual changes dirty a page, so writing to
- * a block that is already out of sync is free. A page in which bits were
- * cleared is flagged as such, because the resynced data must be on stable
- * storage before the page is.
+ * resync ends when it is zero. Setting a bit that is set already does not dirty
+ * its page, so writing to a block that is out of sync is free. A page in which
+ * bits were cleared is flagged as such, because the resynced data must be on
+ * stable storage before the page is.
  *
- * The flags are protected by the same lock as the bits. Writeout clears them
- * when it copies the page, so a concurrent change redirties it.
+ * The page flags are protected by the same lock as the bits. The caller clears
+ * them when it copies a page to write it, so a later change redirties the page.
  */
 
 /* Part of a bit range: @nr words of one slot on one page, each under @mask */
@@ -356,7 +356,8 @@ void drbd_bm_setup(struct drbd_bitmap *bm, const struct drbd_bm_layout *layout,
  * space applying the activity log, so new bits need initializing even if they
  * are to be clear. They must not be used until the walk is complete, and bits
  * that are cut off must be clear. I/O to the rest of the device may continue,
- * and the weights stay exact.
+ * and the weights stay exact. The old bits are not changed: if the last one
+ * covered a partial block that now grows, it is up to the caller to set it.
  */
 void drbd_bm_change_size(struct drbd_bitmap *bm,
 			 const struct drbd_bm_layout *layout,
@@ -603,8 +604,10 @@ unsigned int drbd_bm_extract(const struct drbd_bitmap *bm, int slot, u64 word,
  * The metadata has a fixed number of slots and maps node ids to them. Vacant
  * slots track all writes since the metadata was created ("day 0"). A new node
  * that has the day-0 data takes over such a slot with its contents and needs no
- * full sync. A released slot must therefore be made equal to the other vacant
- * slots, or be set completely if there is none to copy from.
+ * full sync.
+ *
+ * A released slot must therefore be made equal to the other vacant slots, or be
+ * set completely if there is none to copy from.
  */
 
 /*

@@ -75,12 +75,13 @@ u32 drbd_bm_split_slots(const struct drbd_bm_layout *layout, unsigned int page,
 /*
  * The in-memory out-of-sync bitmap
  *
- * There is no internal locking. The caller holds a lock while it changes shared
- * slots or inspects the page flags, which keeps bits, weights and flags
- * consistent. Run time is proportional to the range, so under a spinlock go no
- * further than DRBD_BM_STEP_BITS per call.
+ * There is no internal locking. The caller holds a lock while it changes bits
+ * or inspects the page flags, which keeps bits, weights and flags consistent.
+ * Run time is proportional to the range, so under a spinlock go no further than
+ * DRBD_BM_STEP_BITS per call.
  *
- * Slot -1 is accepted and treated as empty. Ranges are clipped to the bitmap.
+ * An operation on a slot that does not exist, such as DRBD_BM_NO_SLOT, changes
+ * and finds nothing. Ranges are clipped to the bitmap.
  */
 
 #define DRBD_BM_NONE	U64_MAX

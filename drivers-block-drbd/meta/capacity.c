@@ -76,8 +76,8 @@ static bool drbd_resize_moves_md(const struct drbd_resize_ctx *ctx)
 	const struct drbd_md_area *to = &ctx->area;
 
 	return from->superblock != to->superblock || from->al != to->al ||
-	       from->bitmap != to->bitmap ||
-	       ctx->layout.al_stripes != ctx->dev->sb.layout.al_stripes;
+	       ctx->layout.al_stripes != ctx->dev->sb.layout.al_stripes ||
+	       from->bitmap != to->bitmap;
 }
 
 static bool drbd_resize_md_overlaps(const struct drbd_resize_ctx *ctx)
@@ -282,6 +282,8 @@ int drbd_volume_resize(struct drbd_device *dev,
 	int err = 0;
 
 	lockdep_assert_held(&dev->resizing);
+	if (to->sectors != before)
+		WRITE_ONCE(dev->former_size, before);
 	if (drbd_get_ldev(dev)) {
 		err = drbd_resize_ldev(dev, to);
 		drbd_put_ldev(dev);
@@ -294,7 +296,7 @@ int drbd_volume_resize(struct drbd_device *dev,
 }
 
 /*
- * Queue limits, stacked from the backing device and all peers
+ * Queue limits
  */
 
 static void drbd_limits_of_disk(struct drbd_device *dev,
@@ -466,7 +468,7 @@ void drbd_update_limits(struct drbd_device *dev)
 	int err;
 
 	peers = kzalloc_objs(*peers, DRBD_NODES, GFP_NOIO | __GFP_NOFAIL);
-	/* Lock first, so that the last updater also has the newest inputs. */
+	/* @options never change. Read all other inputs under the lock. */
 	lim = queue_limits_start_update(dev->disk->queue);
 	has_disk = drbd_get_ldev(dev);
 	drbd_limits_stack_bdev(dev, has_disk, &lim);

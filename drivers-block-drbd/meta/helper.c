@@ -18,13 +18,13 @@
 
 #define HELPER_SIZE	80
 
-/* Number of environment variables, not counting those per volume */
+/* Environment variables for which every call has room */
 #define ENV_FIXED_VARS	16
 /* Size of one "NAME=value" */
 #define ENV_VAR_SIZE	(32 + sizeof_field(struct drbd_disk_conf, backing_dev))
 
 static char usermode_helper[HELPER_SIZE] = "/sbin/drbdadm";
-/* Not kernel_param_lock(): one reader holds the state lock. */
+/* Not kernel_param_lock(), so that the name can be read in atomic context. */
 static DEFINE_SPINLOCK(usermode_helper_lock);
 
 static int drbd_param_set_helper(const char *val, const struct kernel_param *kp)
@@ -52,7 +52,7 @@ MODULE_PARM_DESC(usermode_helper, "Program to call, or \"disabled\"");
 /* One call of the helper; the strings of its environment follow @var. */
 struct drbd_helper_call {
 	struct work_struct work;
-	/* an asynchronous call holds references to these */
+	/* an asynchronous call holds references to those that are not NULL */
 	struct drbd_resource *res;
 	struct drbd_device *dev;
 	struct drbd_connection *conn;

@@ -71,7 +71,7 @@ struct drbd_md_io {
 	unsigned int pending;	/* 1 while @bio is in flight */
 };
 
-/* Peer or resync I/O that is subject to disk-timeout */
+/* I/O for a peer, which is failed early if the disk stops responding */
 struct drbd_tracked_io {
 	struct list_head entry;	/* in drbd_backing.tracked; empty once failed */
 	u64 submitted;		/* jiffies */
@@ -84,7 +84,7 @@ struct drbd_backing {
 	struct file *data;
 	struct file *meta;	/* may be the same device as @data */
 	struct gendisk *holder;	/* while linked in sysfs */
-	u32 minor;		/* for logging and fault injection */
+	u32 minor;		/* for logging */
 	int idx;		/* DRBD_MD_IDX_* or an index */
 	bool no_flush;		/* md-flushes is off */
 	bool flush_data;	/* disk-flushes is on */
@@ -169,8 +169,8 @@ int drbd_issue_discard(struct block_device *bdev, u64 sector, u32 bytes,
  * @schedule_resync_request: the state changed; ask a peer for a resync if the
  *   disk needs one. Called under the state lock.
  * @both_up_to_date: our disk and that of the node are UpToDate and Established,
- *   so deal with any bits that are left. If anew is set, a recheck of them must
- *   start over. Called under the state lock.
+ *   so deal with any bits that are left. Called under the state lock.
+ *   If anew is set, a recheck of these bits must start over.
  */
 struct drbd_meta_ops {
 	void (*abort_requests)(struct drbd_device *dev);
@@ -265,8 +265,9 @@ struct drbd_al_ref {
 	bool queued;		/* waits for a slot */
 	bool logged;		/* the @ok to pass to @got */
 	/*
-	 * called after waiting, once the transaction is on disk; with @ok false
-	 * if the disk is failing or detaching. May sleep.
+	 * called after waiting, once the transaction is on disk or the log is
+	 * off; with @ok false after an error. Even with @ok, the write must not
+	 * go to a disk that has failed or is detaching by now. May sleep.
 	 */
 	void (*got)(struct drbd_al_ref *ref, bool ok);
 };

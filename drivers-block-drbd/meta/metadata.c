@@ -3,8 +3,8 @@
  * Per-volume metadata: disk references, UUIDs, the superblock and disk errors
  *
  * UUIDs, flags and sizes are kept in memory under the state lock, and written
- * out by drbd_md_sync(). That must be called before a peer is told about a
- * change.
+ * out by drbd_md_sync(). A UUID rotation of this disk is written before peers
+ * are told. The flags of a state change are written after its P_STATE is sent.
  */
 
 #include <linux/blkdev.h>
@@ -96,7 +96,7 @@ void drbd_volume_uuid_env(struct drbd_device *dev, struct drbd_uuid_env *env)
 				       (pd->told.flags & DRBD_UUID_FLAG_STABLE),
 			.uuids = pd && pd->uuids_valid ? &pd->uuids : NULL,
 		};
-		/* Inconsistent despite our UUID, and not being resynced */
+		/* Left Inconsistent with our UUID, which thus proves nothing */
 		if (pd && sp->old.repl == DRBD_R_OFF &&
 		    sp->old.disk == DRBD_D_INCONSISTENT &&
 		    !(pd->uuids.flags & DRBD_UUID_FLAG_SYNC_TARGET) &&
@@ -244,7 +244,7 @@ void drbd_device_state_changed(struct drbd_device *dev)
 		    s->old.role != DRBD_ROLE_PRIMARY &&
 		    s->old.members & drbd_node_mask(s->conn[c].node_id))
 			dev->uuids.attached = dev->uuids.current_uuid;
-		/* Its acks count again once it is resynced or in sync. */
+		/* Peer acks that name this node can be trusted again. */
 		if (drbd_repl_is_source(drbd_state_pd(s, d, c)->old.repl) ||
 		    drbd_both_up_to_date(s, d, c))
 			dev->forgotten &= ~drbd_node_mask(s->conn[c].node_id);
@@ -331,11 +331,14 @@ static u32 drbd_md_storable_flags(struct drbd_device *dev, bool *all)
 }
 
 /*
- * Write the bitmap before DRBD_MDF_PRIMARY_IND is cleared or
- * DRBD_MDF_CONSISTENT is set. An attach then no longer adds the bits of the
- * activity log, or those of drbd_md_resync_peers(), respectively. The log also
- * covers the writes in the cache of the data device, so flush that first, even
- * if the disk is Inconsistent. If that fails, DRBD_MDF_PRIMARY_IND stays set.
+ * Write the bitmap before DRBD_MDF_PRIMARY_IND or, on an Inconsistent disk,
+ * DRBD_MDF_PEER_CONNECTED is cleared. An attach then no longer adds the bits of
+ * the activity log, or those of drbd_md_resync_peers(), respectively. The log
+ * also covers the writes in the cache of the data device, so flush that first.
+ * If that fails, so does the bitmap write, and both flags stay set.
+ *
+ * DRBD_MDF_CONSISTENT is not held back like this. A resync target has to write
+ * the bitmap itself before it makes the disk UpToDate.
  */
 static void drbd_md_write_bitmap_before_flags(struct drbd_device *dev)
 {
@@ -387,7 +390,7 @@ static void drbd_md_fill_superblock(struct drbd_device *dev)
 		sb->peers[i] = (struct drbd_sb_peer) {
 			.bitmap_uuid = slot->uuid,
 			.bitmap_dagtag = slot->dagtag,
-			.flags = (slot->flags | kept) & ~DRBD_MDF_HAVE_BITMAP,
+			.flags = slot->flags | kept,
 			.bitmap_index = slot->bitmap_index,
 		};
 	}
@@ -442,7 +445,7 @@ int drbd_md_write_superblock(struct drbd_device *dev,
 	drbd_sb_encode(&dev->sb, dev->disk_conf.bitmap, backing->block);
 	err = err ?: drbd_md_write(backing, backing->area.superblock,
 				   REQ_PREFLUSH | REQ_FUA);
-	/* The next drbd_md_sync() may come before the disk is Failed. */
+	/* Until the disk is Failed, no other sync may report success. */
 	if (err) {
 		guard(spinlock_irq)(&dev->res->st.lock);
 		dev->md_dirty = true;
@@ -499,7 +502,7 @@ void drbd_write_bitmaps(struct drbd_resource *res)
 	}
 }
 
-/* Lower the disk state to @disk. Returns true if the disk was aborted. */
+/* Lower the disk state to @disk. Returns true after drbd_backing_abort(). */
 static bool drbd_degrade_disk(struct drbd_device *dev, enum drbd_disk disk)
 {
 	struct drbd_states *st = &dev->res->st;
@@ -556,8 +559,8 @@ void drbd_handle_io_error(struct drbd_device *dev)
 }
 
 /*
- * A flush has failed, so completed writes may be lost. Only the bitmap on disk
- * still has the bits of resynced blocks: leave it as it is, and detach
+ * A flush has failed, so completed writes may be lost. The bits of resynced
+ * blocks are already clear in memory, so do not write the bitmap again. Detach
  * regardless of on-io-error. The caller holds a disk reference. Any context.
  */
 void drbd_handle_lost_cache(struct drbd_device *dev)

@@ -8,8 +8,7 @@
  * overrides it.
  *
  * Data must not be truncated by accident. Once there is usable data, a peer
- * with a smaller disk is rejected; only an explicitly configured size shrinks
- * it.
+ * whose disk cannot hold it is rejected; only a configured size shrinks it.
  */
 
 #include <linux/align.h>
@@ -78,13 +77,10 @@ u64 drbd_size_to_announce(const struct drbd_size_local *local,
 	return min_not_zero(local->own_max, local->smallest_attached);
 }
 
-/* The local limit in a resize; pass Diskless for an unknown volume. */
-u64 drbd_size_limit(enum drbd_disk disk, u64 own_max)
-{
-	return disk >= DRBD_D_NEGOTIATING ? own_max : DRBD_SIZE_UNLIMITED;
-}
-
-/* Only a peer that shares the data may raise or reset the configured size. */
+/*
+ * In a handshake, the smaller configured size wins. That of a connected peer is
+ * adopted, except that a peer without data cannot reset it to 0.
+ */
 static u64 size_new_user_size(const struct drbd_size_remote *remote,
 			      const struct drbd_size_local *local)
 {
@@ -107,8 +103,10 @@ static bool size_must_not_shrink(const struct drbd_size_local *local)
 }
 
 /*
- * The c_size of a new disk is merely its capacity. It is an agreed size only if
- * the peer has data, or is diskless and connected to a disk.
+ * Should this node take the current size of the peer? That of a new disk is
+ * merely its capacity. It is an agreed size if the peer has data, or is
+ * diskless and connected to a disk. A node with data also follows any disk that
+ * grows while connected.
  */
 static bool size_adopt_from_peer(const struct drbd_size_remote *remote,
 				 const struct drbd_size_local *local)
@@ -142,12 +140,14 @@ static void size_receive_diskful(const struct drbd_size_remote *remote,
 		limit = max(limit, local->current_size);
 	}
 
+	/* The peer is larger than we can become: keep our size. */
 	if (size > limit && limit >= local->current_size) {
 		if (!local->handshake && size > local->own_max &&
 		    size_must_not_shrink(local))
 			result->verdict = DRBD_SIZE_TOO_BIG;
 		return;
 	}
+	/* Shrink to the limit, or grow to it if all disks are known. */
 	if (size > limit ||
 	    (local->handshake && local->has_data && local->complete))
 		size = limit;
@@ -164,6 +164,7 @@ static void size_receive_diskless(const struct drbd_size_remote *remote,
 	u64 limit = min_not_zero(remote->u_size, remote->d_size);
 	u64 size = min_not_zero(remote->c_size, limit);
 
+	/* Another diskless node can only supply the first size. */
 	if (!size || (local->current_size && remote->diskless))
 		return;
 	if (size < local->current_size && local->in_use &&
@@ -173,6 +174,7 @@ static void size_receive_diskless(const struct drbd_size_remote *remote,
 			return;
 		result->verdict = DRBD_SIZE_TOO_SMALL;
 	} else if (size > local->current_size && local->current_size) {
+		/* Do not grow to a new disk's capacity, or beyond a disk. */
 		if (!remote->has_data &&
 		    (local->in_use || local->smallest_attached))
 			return;
@@ -211,10 +213,11 @@ enum drbd_size_change drbd_size_change(const struct drbd_size_apply *apply)
 }
 
 /*
- * Can the area that an attach adds do without a resync? Metadata that has a
- * current UUID before its first attach was prepared by management software for
- * backing devices that read as zeroes. The area by which a device in use has
- * grown may hold anything.
+ * Can the area that an attach adds do without a resync? Only on the first
+ * attach, as the area by which a device in use has grown may hold anything.
+ * Management software presets a day-0 UUID if all disks read as zeroes. It then
+ * either marks the disk UpToDate, or leaves all other UUIDs empty and sets
+ * rs-discard-granularity, as is usual for thin volumes.
  */
 bool drbd_attach_area_is_clean(const struct drbd_sb *sb,
 			       const struct drbd_disk_conf *conf)
@@ -235,7 +238,7 @@ bool drbd_attach_area_is_clean(const struct drbd_sb *sb,
 }
 
 /*
- * The resize command and the resync of the new area
+ * The resync of the new area after a resize
  *
  * The new area differs between nodes, so each pair must agree on a source
  * without negotiating. A Primary is the source, as it may write there at once;
@@ -261,6 +264,7 @@ int drbd_al_layout_check(u32 stripes, u32 stripe_kib)
 	return stripe_kib % 4 ? DRBD_ERR_INVALID_REQUEST : 0;
 }
 
+/* Like 8.4, require a Primary as the source for peers before protocol 111. */
 static bool resize_needs_primary(const struct drbd_resize *resize)
 {
 	bool old_peer = false;
@@ -443,7 +447,7 @@ void drbd_limits_stack(const struct drbd_limits_options *options,
 			continue;
 		trim = trim && peer->trim;
 		wsame = wsame && peer->wsame;
-		/* Other versions wrongly expect a digest with P_ZEROES. */
+		/* DRBD 8.4 and 9.3 wrongly expect a digest with P_ZEROES. */
 		wzeroes = wzeroes && peer->wzeroes && !peer->integrity;
 	}
 	limits->physical_block_size = max(limits->physical_block_size,

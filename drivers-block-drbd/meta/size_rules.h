@@ -16,14 +16,11 @@
 #define DRBD_SIZE_NO_RESYNC	2	/* do not resync the new area */
 #define DRBD_SIZE_ASK_84	8	/* local: ask an 8.4 peer to reply */
 
-/* Size limit of a diskless node in a resize */
-#define DRBD_SIZE_UNLIMITED	BIT_ULL(41)
-
 struct drbd_size_peer {
 	u64 max_size;	/* largest size that it announced, 0 if it never did */
 	bool known;	/* it announced it on the current connection */
 	bool seen;	/* it has been seen with a disk */
-	bool answered;	/* it agreed to the resize in progress */
+	bool answered;	/* it takes part in the two-phase commit of a resize */
 };
 
 /* What the size of a device depends on; all sizes are in sectors */
@@ -33,7 +30,7 @@ struct drbd_size_query {
 	u64 last_agreed;	/* 0 if none */
 	u64 user_size;		/* configured size, 0 for the maximum */
 	unsigned int flags;	/* DRBD_SIZE_* */
-	u64 twopc_max;		/* limit of all participants of a resize */
+	u64 twopc_max;		/* smallest limit of those that answered */
 	const struct drbd_size_peer *peers;	/* by node id */
 };
 
@@ -78,7 +75,7 @@ enum drbd_size_action {
 
 struct drbd_size_received {
 	enum drbd_size_action verdict;
-	u64 size;	/* size to apply, or the one that is refused */
+	u64 size;	/* size to apply, or the one that is too small */
 	u64 user_size;	/* configured size from now on */
 };
 
@@ -99,7 +96,6 @@ void drbd_size_agree(const struct drbd_size_query *query,
 		     struct drbd_size_result *result);
 u64 drbd_size_to_announce(const struct drbd_size_local *local,
 			  unsigned int protocol);
-u64 drbd_size_limit(enum drbd_disk disk, u64 own_max);
 void drbd_size_receive(const struct drbd_size_remote *remote,
 		       const struct drbd_size_local *local,
 		       struct drbd_size_received *result);

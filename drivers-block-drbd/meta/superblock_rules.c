@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Metadata geometry, the superblock and its validation
+ * Metadata geometry and the superblock
  *
  * drbdmeta, the tool that creates the metadata, rejects offsets that differ
  * from its own calculation. The formulas here are therefore part of the on-disk
@@ -213,7 +213,6 @@ u64 drbd_md_calc_capacity(int idx, u64 backing_capacity, u64 md_capacity,
 		    drbd_md_max_sectors(bytes_per_bit, bits_per_long));
 }
 
-/* The 0/0 of metadata that predates striping is converted when decoding. */
 bool drbd_md_striping_valid(u32 al_stripes, u32 al_stripe_size_4k)
 {
 	u64 blocks = (u64)al_stripes * al_stripe_size_4k;
@@ -390,7 +389,7 @@ void drbd_sb_encode_v09(const struct drbd_sb *sb, bool have_bitmap, void *block)
 	for (i = 0; i < DRBD_NODES; i++) {
 		const struct drbd_sb_peer *peer = &sb->peers[i];
 		struct disk_peer *to = &disk->peers[i];
-		u32 flags = peer->flags;
+		u32 flags = peer->flags & ~DRBD_MDF_HAVE_BITMAP;
 
 		if (!have_bitmap)
 			flags |= DRBD_MDF_PEER_FULL_SYNC;
@@ -423,10 +422,10 @@ u32 drbd_sb_vacant_slots(const struct drbd_sb *sb)
 /*
  * Version 8 metadata
  *
- * A resource in 8.4 mode keeps this format, so that it can return to the 8.4
- * driver at any time. The bitmap and the activity log are those of version 9
- * with one peer; only the superblock is converted. It has no node ids, so the
- * peer gets the id, 0 or 1, that this node does not have.
+ * A disk in this format keeps it, so that it can return to the 8.4 driver at
+ * any time. The bitmap and the activity log are those of version 9 with one
+ * peer; only the superblock is converted. It has no node ids, so the peer gets
+ * the id, 0 or 1, that this node does not have.
  *
  * Dagtags, history beyond two UUIDs, quorum information and some flags of the
  * peer cannot be stored in version 8, and are lost.
@@ -506,7 +505,7 @@ static void sb_encode_v08(const struct drbd_sb *sb, bool have_bitmap,
 	disk->al_stripe_size_4k = cpu_to_be32(sb->layout.al_stripe_size_4k);
 }
 
-/* Encode @sb in its original format, see drbd_sb_encode_v09(). */
+/* Encode @sb in the format in which it was read. */
 void drbd_sb_encode(const struct drbd_sb *sb, bool have_bitmap, void *block)
 {
 	if (sb->v08)
@@ -519,12 +518,11 @@ void drbd_sb_encode(const struct drbd_sb *sb, bool have_bitmap, void *block)
  * Validation of a backing device and its metadata on attach
  *
  * Bad metadata can make the driver overwrite data, so the first inconsistency
- * fails the attach, with a message that names the field and its value. Error
- * codes, their order and the messages follow what the tools expect; e.g. an
- * unclean superblock is reported as unclean even if its format is too old.
+ * fails the attach, with a message that names one of the fields involved. Error
+ * codes, their order and the messages follow what the tools expect.
  *
- * The superblock is untrusted input. Values are either checked before use or
- * only used in wider arithmetic.
+ * The superblock is untrusted input. Offsets, sizes and indexes are either
+ * checked before use or only used in wider arithmetic.
  */
 
 static __printf(3, 4)
@@ -744,7 +742,7 @@ static int md_check_own_node(const struct drbd_sb *sb, int node_id,
 
 /*
  * Decode @block (DRBD_MD_BLOCK_SIZE bytes, 8-byte aligned) into @sb and check
- * it. Of @attach, this uses idx, md_capacity, v08_allowed and node_id.
+ * it against the metadata device and the node id in @attach.
  */
 int drbd_md_decode_and_check(const void *block,
 			     const struct drbd_md_attach *attach,
@@ -836,7 +834,7 @@ int drbd_md_check_shrink(const struct drbd_sb *sb, u64 new_size, u64 disk_size,
 /*
  * Was the device in use, here or on another node, without this peer before the
  * restart? At boot, drbdadm then waits for the peer for degr-wfc-timeout
- * instead of wfc-timeout.
+ * instead of wfc-timeout. That does not apply if the current @role is Primary.
  */
 bool drbd_md_degraded(u32 flags, u32 peer_flags, enum drbd_node_role role)
 {
@@ -858,9 +856,11 @@ u32 drbd_md_flags_to_store(u32 stored, u32 flags, bool settled)
 
 /*
  * A crash with the activity log disabled loses the out-of-sync bits that were
- * only in memory. Returns the mask of the slots that must be set completely: on
- * a Primary all, on a Secondary the vacant ones and those of nodes that have a
- * bitmap UUID. DRBD_MDF_CRASHED_PRIMARY alone may be from an earlier crash.
+ * only in memory. Returns the mask of the slots that must be set completely. On
+ * a crashed Primary, those are all. A Secondary spares the slots of the nodes
+ * without a bitmap UUID, which were getting the same writes from the Primary.
+ * DRBD_MDF_CRASHED_PRIMARY without DRBD_MDF_PRIMARY_IND is left over from an
+ * earlier crash, and says nothing about the bitmap.
  */
 u32 drbd_md_lost_slots(const struct drbd_sb *sb)
 {
@@ -881,7 +881,9 @@ u32 drbd_md_lost_slots(const struct drbd_sb *sb)
 
 /*
  * Mask of the peers that may have been resync source when this node crashed.
- * The attach merges their bits into all other slots.
+ * The attach merges their bits into all other slots. To include a source that
+ * was lost just before, whoever writes the superblock of an Inconsistent disk
+ * must keep DRBD_MDF_PEER_CONNECTED set until the bitmap has been written.
  *
  * A block that is resynced from peer A also gets its bit set for any peer B
  * that lacks it, but a crash loses that bit unless the page was written. The

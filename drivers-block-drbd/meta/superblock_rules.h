@@ -39,7 +39,7 @@
 #define DRBD_AL_BLOCKS_MIN	8
 #define DRBD_AL_BLOCKS_MAX	4194304
 
-/* Largest device: 1 PiB */
+/* Largest device: 1 PiB, if its bitmap can be held in memory */
 #define DRBD_MAX_SECTORS	BIT_ULL(41)
 /* Most bits per bitmap slot on 32-bit architectures */
 #define DRBD_MAX_BIT_32		0xffff7fffU
@@ -113,7 +113,7 @@ struct drbd_md_attach {
 	u64 md_capacity;
 	unsigned int bits_per_long;	/* BITS_PER_LONG, except in tests */
 	bool v08_allowed;	/* accept the format of DRBD 8.4 */
-	int node_id;		/* local node id; -1 skips its checks */
+	int node_id;		/* local node id, or -1 if not yet known */
 	bool bitmap;		/* the disk option "bitmap" */
 	u64 disk_size;		/* configured size, or 0 */
 	u64 virtual_size;	/* size of the DRBD device, or 0 */

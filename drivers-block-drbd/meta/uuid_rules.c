@@ -9,7 +9,7 @@
  * its current UUID is found determines the direction of the resync and the
  * bitmap to use.
  *
- * The invariant: if two nodes differ, one of them has both the out-of-sync bits
+ * The aim is that if two nodes differ, one of them has the out-of-sync bits
  * and a bitmap UUID that matches the other's data. Extra rotations are
  * harmless, so slots are filled even for nodes never seen. A UUID dropped from
  * a slot goes to the history, where it still proves a common ancestor.
@@ -72,8 +72,8 @@ static void uuid_history_prepend(u64 *history, u64 uuid)
 /*
  * Add @uuid to the history; returns true if that changed it. A UUID that peers
  * find anyway, as current or bitmap UUID, takes no entry. The first entry is
- * made even if a slot has it: it is the UUID of the initial ("day 0") data,
- * which a new node may still have.
+ * made even if a slot has it, as it may be the UUID of the initial ("day 0")
+ * data, which a new node can still have.
  */
 bool drbd_uuid_push_history(struct drbd_uuids *ids, u64 uuid)
 {
@@ -167,7 +167,7 @@ void drbd_uuid_set_primary(struct drbd_uuids *ids, enum drbd_node_role role)
 	ids->current_uuid = uuid_with_primary_bit(ids->current_uuid, role);
 }
 
-/* The dagtag from which the resource continues after an attach */
+/* The highest dagtag in the slots; new writes must get higher ones. */
 u64 drbd_uuid_max_dagtag(const struct drbd_uuids *ids)
 {
 	u64 dagtag = 0;
@@ -185,9 +185,9 @@ u64 drbd_uuid_max_dagtag(const struct drbd_uuids *ids)
  *
  * A Primary must rotate its current UUID before a write that a node with the
  * same data will miss. An extra rotation is harmless, but a missing one makes
- * different disks look equal, so any plausible reason triggers one. One loss
- * needs only one: a slot that already holds an older UUID identifies that node,
- * and its bitmap has all changes since.
+ * different disks look equal, so any plausible reason triggers one. A node
+ * whose slot already holds an older UUID needs no further rotation, unless it
+ * may have got the current UUID since; see absent_node_may_have_uuid().
  */
 
 static unsigned long uuid_used_bitmap_indexes(const struct drbd_uuids *ids)
@@ -245,6 +245,7 @@ static bool uuid_peer_left_behind(const struct drbd_uuid_peer *peer,
 		return false;
 	if (weak)
 		return true;
+	/* drbd_state_blocks_new_io() holds writes back while it negotiates. */
 	return peer->disk <= DRBD_D_UNKNOWN && peer->disk != DRBD_D_NEGOTIATING;
 }
 
@@ -259,8 +260,8 @@ static bool uuid_peer_left_behind(const struct drbd_uuid_peer *peer,
  * Slots with an older UUID keep it, since their bitmaps started with it.
  * Unconfigured node ids get one too, so that a node that joins later with the
  * day-0 data is recognized; they only count if a bitmap slot tracks them. A
- * slot that differs only in DRBD_UUID_PRIMARY is kept too, for the sake of that
- * bit.
+ * slot that differs only in DRBD_UUID_PRIMARY is kept too, because the
+ * after-sb-0pri policies read from that bit which role this node had.
  *
  * Return: mask of the nodes that are left behind and count.
  */
@@ -300,8 +301,8 @@ u64 drbd_uuid_save_in_slots(struct drbd_uuids *ids,
 
 /*
  * Is there a current UUID and no other one? Management software may create all
- * disks with the same "day 0" UUID. A resync copies the current UUID into
- * vacant slots, which does not end day 0.
+ * disks with the same "day 0" UUID. Slots that hold the current UUID do not end
+ * day 0, as drbd_uuid_save_in_slots() can fill them without a rotation.
  */
 bool drbd_uuid_is_day0(const struct drbd_uuids *ids)
 {
@@ -351,8 +352,8 @@ static bool absent_node_may_have_uuid(const struct drbd_uuids *ids,
 
 /*
  * The current UUID has just replaced @old. Record which peers are to adopt it
- * too, but have yet to confirm that. Before protocol 124, a peer may never do
- * so.
+ * too, but have yet to confirm that. Peers with a protocol version below 124
+ * need not send a confirmation, so they are left out.
  */
 void drbd_uuid_mark_unconfirmed(struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, u64 old)
@@ -375,11 +376,17 @@ void drbd_uuid_mark_unconfirmed(struct drbd_uuids *ids,
 }
 
 /*
- * An 8.4 peer sees no other slots, and only two entries of the history. After
- * an interrupted resync it needs both: it may have finished and adopted @old,
- * or missed P_SYNC_UUID. Later generations must not displace these two.
- * Otherwise keep the bitmap UUID in sight, or a split brain could look like
- * unrelated data.
+ * An 8.4 peer is only sent its own slot and two entries of the history. After a
+ * rotation from @old, choose these two so that it finds its data.
+ *
+ * If the slot holds the sync UUID of an interrupted resync, the peer may have
+ * missed P_SYNC_UUID and still have the previous bitmap UUID, or have
+ * finished and adopted the current UUID of that time. Keep the latter in
+ * history[0] and the former in history[1]. Finding the former shows that this
+ * is the case even if the peer's protocol is not known, as after a restart.
+ *
+ * Otherwise send @old and a copy of the bitmap UUID. 8.4 does not look for our
+ * bitmap UUID in its history, and could take a split brain for unrelated data.
  */
 static void keep_history_for_84(struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, u64 old)
@@ -398,6 +405,7 @@ static void keep_history_for_84(struct drbd_uuids *ids,
 		    drbd_uuid_equal(history[1], before))
 			continue;
 		if (drbd_uuid_equal(history[2], before)) {
+			/* @old was pushed in front of the two; move it back. */
 			swap(history[0], history[1]);
 			swap(history[1], history[2]);
 		} else if (drbd_uuid_equal(history[0], before) ||
@@ -415,11 +423,12 @@ static void keep_history_for_84(struct drbd_uuids *ids,
 
 /*
  * Rotate the current UUID to @random[1]; @random[0] stands in for an unset old
- * one. @weak nodes are left behind regardless of their state. The caller writes
- * the metadata and closes the epoch before it announces the new UUID.
+ * one. @weak nodes are left behind even if their disks are UpToDate. The caller
+ * writes the metadata before it announces the new UUID.
  *
- * Returns false and keeps the UUID if no node is left behind, though the slots
- * of unused node ids may have been filled.
+ * Returns false and keeps the UUID if no node is left behind, no absent one may
+ * have it, and it is not that of day 0. The slots of unused node ids may have
+ * been filled even then.
  */
 bool drbd_uuid_rotate(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 		      u64 weak, u64 dagtag, const u64 random[2])
@@ -432,7 +441,8 @@ bool drbd_uuid_rotate(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 		return false;
 	drbd_uuid_set_current(ids, random[1], env->role);
 	ids->creator = ids->self;
-	if (!got || day0)
+	/* @got may consist of slots that peers do not get to see. */
+	if (!got || day0 || !uuid_in_slots(ids, old))
 		drbd_uuid_push_history(ids, old);
 	if (!drbd_uuid_unset(old))
 		keep_history_for_84(ids, env, old);
@@ -440,26 +450,10 @@ bool drbd_uuid_rotate(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 	return true;
 }
 
-/* A forced promotion leaves the connected Inconsistent peers behind. */
-u64 drbd_uuid_forced_mask(const struct drbd_uuid_env *env)
-{
-	u64 mask = 0;
-	int n;
-
-	for (n = 0; n < DRBD_NODES; n++) {
-		const struct drbd_uuid_peer *peer = &env->peer[n];
-
-		if (peer->configured && peer->repl == DRBD_R_ESTABLISHED &&
-		    peer->disk == DRBD_D_INCONSISTENT)
-			mask |= drbd_node_mask(n);
-	}
-	return mask;
-}
-
 /*
  * For the new-current-uuid command. All slots are cleared first, including
  * unconfigured ones: a node that joins later could match one whose bitmap has
- * been cleared. As with any rotation, the UUID stays if no node is left behind.
+ * been cleared. Returns the result of drbd_uuid_rotate().
  */
 bool drbd_uuid_rotate_by_admin(struct drbd_uuids *ids,
 			       const struct drbd_uuid_env *env, u64 dagtag,
@@ -494,7 +488,10 @@ void drbd_uuid_start_target(struct drbd_uuids *ids,
 		drbd_uuid_set_current(ids, mine, env->role);
 		/* Applications see the source's data, which is newer. */
 		ids->exposed = exposed;
-		/* Other nodes need not know it; see uuid_in_first_resync(). */
+		/*
+		 * Only the source may know this UUID. As a bitmap UUID, it
+		 * shows the other nodes that this disk is in its first resync.
+		 */
 		for (n = 0; n < DRBD_NODES; n++) {
 			if (n != ids->self && n != source &&
 			    !drbd_uuid_equal(mine, view->current_uuid))
@@ -536,14 +533,17 @@ u64 drbd_uuid_start_source_84(struct drbd_uuids *ids, int target, u64 dagtag,
 	u64 uuid = drbd_uuid_unset(old) ? fresh : old + DRBD_UUID_SYNC_OFFSET;
 
 	drbd_uuid_replace_slot(ids, target, uuid, dagtag);
-	/* The target may keep @old, and only sees two entries of the history. */
+	/* A target that misses the packet looks for @old in two entries. */
 	if (drbd_uuid_in_history(ids->history, old) &&
 	    !drbd_uuid_equal(ids->history[0], old))
 		uuid_history_prepend(ids->history, old & ~DRBD_UUID_PRIMARY);
 	return uuid;
 }
 
-/* Handle P_SYNC_UUID. The 8.4 source does not report its new bitmap UUID. */
+/*
+ * Handle P_SYNC_UUID. The 8.4 source sends no P_UUIDS with its new bitmap UUID,
+ * so update our copy of its UUIDs as well.
+ */
 void drbd_uuid_got_sync_uuid(struct drbd_uuids *ids,
 			     const struct drbd_uuid_env *env, int source,
 			     u64 uuid)
@@ -574,7 +574,7 @@ void drbd_uuid_forget_peer(struct drbd_uuids *ids, int node, u32 keep)
 		slot->flags |= DRBD_MDF_NODE_EXISTS;
 	slot->flags &= keep & ~DRBD_MDF_HAVE_BITMAP;
 	slot->bitmap_index = -1;
-	/* It may have passed on the current generation to an absent node. */
+	/* The node may have resynced an absent one to our current UUID. */
 	ids->attached = ids->current_uuid;
 	/* Keep the UUID in the history: other nodes may have that data. */
 	drbd_uuid_replace_slot(ids, node, 0, 0);
@@ -602,20 +602,23 @@ void drbd_uuid_forget_peer(struct drbd_uuids *ids, int node, u32 keep)
  *
  * It sends the new UUID and continues without waiting. A peer that is lost just
  * then has either the new UUID and the first writes, or neither. The generation
- * is therefore unconfirmed until its data is known to be on all relevant peers.
- * If I/O is suspended on quorum loss, its writes are not completed until then,
- * so that they can be resent to a peer that only has a predecessor. Only a
- * barrier ack confirms it; a UUID packet may precede the data. Below, @io_error
- * is true if I/O fails on quorum loss instead (on-no-quorum io-error).
+ * is therefore unconfirmed until each UpToDate peer with protocol C has acked a
+ * barrier in it; a UUID packet from the peer may precede the data. If I/O is
+ * suspended on quorum loss, its writes are not completed until then, so that
+ * they can be resent to a peer that only has a predecessor. Below, @io_error is
+ * true if I/O fails on quorum loss instead (on-no-quorum io-error).
  *
- * No barrier ack confirms a generation without writes. If a peer with that UUID
- * is lost, the next write still needs a rotation, or the peer could not tell
- * that it missed the write.
+ * A generation without writes has no barrier, and can stay unconfirmed. If a
+ * peer with that UUID is lost, the next write still needs a rotation, or the
+ * peer could not tell that it missed the write.
  */
 
 /*
- * Do the UUIDs of peer @p say that some absent node has the same data? @absent
- * is the mask of nodes that are known to have been left behind already.
+ * Does peer @p have no bitmap UUID for some disk, which thus has the exposed
+ * generation and may miss the next write? @absent is the mask of nodes that our
+ * last rotation left behind. Until there are any, be cautious: count connected
+ * UpToDate disks too and, if @intentional, a @p that reports no node as left
+ * behind.
  */
 static bool peer_sees_absent_in_sync(const struct drbd_uuids *ids,
 				     const struct drbd_uuid_env *env, int p,
@@ -666,9 +669,9 @@ static bool absent_disk_may_have_uuid(const struct drbd_uuid_peer *peer,
 }
 
 /*
- * Must a diskless Primary perform a pending UUID rotation? Peers that stay away
- * need only one. The current UUID in @ids is that of its detached disk, if any.
- * @intentional: this node is configured to have no disk.
+ * Must a diskless Primary perform a pending UUID rotation? Not for the peers
+ * that the last one left behind. The current UUID in @ids is that of its
+ * detached disk, if any. @intentional: this node is configured to have no disk.
  */
 bool drbd_diskless_must_rotate(const struct drbd_uuids *ids,
 			       const struct drbd_uuid_env *env,
@@ -745,7 +748,7 @@ u64 drbd_diskless_rotate_uuid(struct drbd_uuids *ids, struct drbd_uuid_env *env,
 	exposed->absent = 0;
 	for (n = 0; n < DRBD_NODES; n++) {
 		if (!drbd_uuid_connected(&env->peer[n])) {
-			/* A member's disk may be resynced at any time. */
+			/* Other members may resync a member's disk. */
 			if (env->peer[n].configured &&
 			    (env->peer[n].no_bitmap ||
 			     !(env->members & drbd_node_mask(n))))
@@ -969,6 +972,9 @@ bool drbd_diskless_must_compare(enum drbd_node_role role, enum drbd_disk disk,
  * Compare an UpToDate @peer with the exposed UUID during the handshake.
  * @can_replay: I/O is still suspended, and the peer missed at least one write,
  * all of which can be resent.
+ *
+ * Before it acts on OUTDATED or DISCONNECT, the caller tries to go back from an
+ * unused generation to the peer's, and then repeats the handshake.
  */
 enum drbd_exposed_result
 drbd_diskless_compare(const struct drbd_uuids *ids,
@@ -999,7 +1005,9 @@ drbd_diskless_compare(const struct drbd_uuids *ids,
 	return DRBD_EXPOSED_DISCONNECT;
 }
 
-/* The UUID to send: the exposed one, or an offer during a handshake */
+/*
+ * The UUID to send: the exposed one, or what drbd_diskless_check_sent() chose
+ */
 u64 drbd_diskless_uuid_to_send(const struct drbd_uuids *ids,
 			       const struct drbd_uuid_env *env,
 			       const struct drbd_exposed_uuid *exposed,
@@ -1075,18 +1083,12 @@ enum drbd_disk drbd_diskless_peer_disk(const struct drbd_uuids *ids,
 	return disk;
 }
 
-/*
- * Building the UUID packet for a peer
- *
- * The peer decides on these values, so they must hold when it does. A sync
- * target reports the generation that it is going to have, and flags that it
- * does not have it yet.
- */
+/* Building the UUID packet for a peer */
 
 /*
- * Are connected nodes comparing UUIDs for an attach? This stays true once this
- * node has its result, which may be before it sends its UUIDs. @reported is the
- * disk state that the peer last reported.
+ * Is one of two connected nodes attaching a disk that is yet to be compared?
+ * @peer_disk leaves Negotiating when this node has compared, which may be
+ * before it sends its own UUIDs. So go by @reported, the peer's last P_STATE.
  */
 bool drbd_uuid_either_attaches(enum drbd_disk disk, enum drbd_disk peer_disk,
 			       enum drbd_disk reported)
@@ -1101,17 +1103,18 @@ bool drbd_uuid_either_attaches(enum drbd_disk disk, enum drbd_disk peer_disk,
  *
  * If both nodes send RECONNECT, there is no resync and the bits are dropped. A
  * node whose bits stand for writes that a peer of the same generation lacks
- * therefore sends PRIMARY_LOST_QUORUM instead, which makes it the source. This
- * applies to:
- * - a Primary that lost quorum together with the peer and could not rotate its
- *   UUID, or whose peer got this generation from a third node;
- * - a Primary's neighbor, whose bits come from that Primary's peer acks, even
- *   after the demotion;
- * - a node whose lost Primary is back, or was lost together with others, so
- *   that no reconciliation takes place;
- * - a resynced node, whose source may have had more of a crashed or lost
- *   Primary's last writes than its peers;
- * - an attach, as a detached disk missed writes without a lost connection.
+ * therefore sends PRIMARY_LOST_QUORUM instead, which makes it the source. Bits
+ * can also be left over from resyncs, so @missing needs a reason:
+ * - @primary, @lost_quorum: this node lost quorum together with the peer and
+ *   could not rotate its UUID, or the peer got this generation from a third
+ *   node;
+ * - @unstable: a Primary's peer acks said that the peer missed the writes;
+ * - @orphaned: two nodes that lose their Primary normally tell each other how
+ *   many of its writes they got, and resync the rest ("reconciliation"). They
+ *   do not if that Primary is back, or was lost together with others;
+ * - @synced: our sync source may have had more of a lost Primary's last writes
+ *   than the peer;
+ * - @attach: a detached disk missed writes without a lost connection.
  */
 u64 drbd_uuid_own_flags(const struct drbd_uuid_flag_input *own)
 {
@@ -1138,11 +1141,12 @@ u64 drbd_uuid_own_flags(const struct drbd_uuid_flag_input *own)
  * On becoming stable, should this node claim to have writes that peer @to lacks
  * (drbd_uuid_flag_input.settled)? @bits is drbd_bm_has_writes() for it.
  *
- * If both have bits and both claim, the direction depends on the connection,
- * and three nodes could resync in a cycle with no good copy left. So the higher
- * node id defers, unless the other has no bits, or became stable and did not
- * claim. A third Primary may have set bits on an unstable peer since it last
- * reported them. A node also defers while a third node has bits for it.
+ * If both claim, the tie-breaker of their connection picks the source. Three
+ * nodes could then become each other's targets, with no good copy left. So the
+ * lower node id claims, and the higher one only if the peer will not: it has no
+ * bits, and no third Primary can have set any since it said so, or it has sent
+ * GOT_STABLE without a claim. The higher one also defers while a third node has
+ * bits for it, as that node may claim and make it a target.
  */
 bool drbd_uuid_claims_newer(const struct drbd_uuids *ids,
 			    const struct drbd_uuid_env *env, int to, bool bits)
@@ -1171,9 +1175,10 @@ bool drbd_uuid_claims_newer(const struct drbd_uuids *ids,
 }
 
 /*
- * Did the UUIDs of @from cross a new current UUID of this Primary? A Secondary
- * that calls itself stable had not heard of the promotion. Without a bitmap
- * UUID it follows into the new generation, so its old one is not compared.
+ * Did @from send its UUIDs before it learned that this node was promoted and
+ * has a new current UUID? It did if it calls itself stable. We have no bitmap
+ * UUID for it, so it is going to adopt the new UUID; comparing its old one
+ * would start a needless resync.
  */
 bool drbd_uuid_crossed_promotion(const struct drbd_uuids *ids,
 				 const struct drbd_uuid_env *env, int from)
@@ -1189,8 +1194,8 @@ bool drbd_uuid_crossed_promotion(const struct drbd_uuids *ids,
 }
 
 /*
- * The current UUID to send to @to: that of this node's sync source, if it has
- * another one, with DRBD_UUID_FLAG_SYNC_TARGET set in @flags (may be NULL).
+ * The current UUID to send to @to. The sync target of a third node sends that
+ * of its source, and sets DRBD_UUID_FLAG_SYNC_TARGET in @flags (may be NULL).
  * Using the local UUID would start a resync that the running one obsoletes.
  */
 u64 drbd_uuid_to_send(const struct drbd_uuids *ids,
@@ -1212,9 +1217,12 @@ u64 drbd_uuid_to_send(const struct drbd_uuids *ids,
 }
 
 /*
- * Has the current UUID changed since it was sent to @to, or has the disk become
- * stable? Never on a diskless Primary, which may send an earlier UUID on
- * purpose.
+ * Must the UUIDs be sent to @to again, because the current one has changed or
+ * the node has become stable? Not on a diskless Primary, which sends a new UUID
+ * when it creates it.
+ *
+ * It may also have sent an older one on purpose; see
+ * drbd_diskless_check_sent().
  */
 bool drbd_uuid_stale(const struct drbd_uuids *ids,
 		     const struct drbd_uuid_env *env, int to)
@@ -1254,8 +1262,10 @@ u64 drbd_uuid_slot_as_sent(const struct drbd_uuids *ids,
 
 /*
  * Mask of the node ids whose bitmap UUIDs are sent to @to. It includes the
- * local id, where peers look for a 0 after a resync, and one vacant slot that
- * represents the day-0 bitmap; @unalloc returns its id or -1.
+ * local id, where peers look for a 0 after a resync. A bitmap that no node has
+ * been given yet ("vacant") holds all changes since day 0, and can serve a new
+ * node. One unused node id with that bitmap UUID is sent for it; @unalloc
+ * returns the id or -1.
  */
 u64 drbd_uuid_sent_mask(const struct drbd_uuids *ids, int to, int proto,
 			int *unalloc)
@@ -1397,7 +1407,7 @@ void drbd_uuid_build_packet(const struct drbd_uuids *ids,
 	if (stable)
 		flags |= DRBD_UUID_FLAG_STABLE;
 	out->node_mask = stable ? 0 : drbd_uuid_authoritative(env);
-	/* Weak nodes are sent on connect and with a new generation. */
+	/* A Primary sends its weak nodes on connect and with a new UUID. */
 	if ((env->role == DRBD_ROLE_PRIMARY &&
 	     !drbd_uuid_connected(&env->peer[to])) ||
 	    (flags & DRBD_UUID_FLAG_NEW_DATAGEN))
@@ -1421,9 +1431,8 @@ void drbd_uuid_build_packet(const struct drbd_uuids *ids,
 }
 
 /*
- * Recheck @todo when the connect commits. The node whose bitmap is to be copied
- * may have been resynced or forgotten meanwhile; fall back to a full resync
- * then.
+ * Fall back to a full resync if the node whose bitmap is to be copied has been
+ * resynced or forgotten since the decision.
  */
 void drbd_bitmap_op_recheck(struct drbd_bitmap_todo *todo,
 			    const struct drbd_uuids *ids, u64 partial)
@@ -1442,9 +1451,11 @@ void drbd_uuid_drop_got_stable(struct drbd_got_stable_queue *qs)
 }
 
 /*
- * Remember a GOT_STABLE packet (@told) that the peer is going to answer. A peer
- * that is unstable or resyncing does not answer. On overflow, the oldest entry
- * is dropped.
+ * Remember a GOT_STABLE packet (@told) if an answer is likely, that is, if the
+ * peer is stable and not resyncing. It compares with that packet, so this node
+ * has to compare the answer with it too, even if its UUIDs have changed since.
+ * An answer without a record is compared with the present UUIDs. On overflow,
+ * the oldest entry is dropped.
  */
 void drbd_uuid_record_got_stable(struct drbd_got_stable_queue *qs,
 				 const struct drbd_uuids *ids,

@@ -45,7 +45,7 @@
  * has 32 of them and lives on the stack.
  */
 struct drbd_uuid_peer {
-	bool configured:1;		/* the rest is only valid if set */
+	bool configured:1;		/* if not, the rest is zero */
 	bool remote_read:1;		/* reads may go to this peer */
 	bool no_bitmap:1;		/* it is intentionally diskless */
 	bool told_stable:1;		/* @told had DRBD_UUID_FLAG_STABLE */
@@ -62,8 +62,9 @@ struct drbd_uuid_env {
 	enum drbd_node_role role;
 	enum drbd_disk disk;
 	/*
-	 * mask of the nodes that may lack the last writes of a crashed Primary,
-	 * this one or another, and have not been found in sync since
+	 * mask of the nodes that may lack some of our data even if they have
+	 * our current UUID, and have not been found in sync since
+	 * (also those that left Inconsistent with our current UUID)
 	 */
 	u64 owed;
 	u64 members;	/* mask of the nodes that may be online */
@@ -115,7 +116,6 @@ void drbd_uuid_mark_unconfirmed(struct drbd_uuids *ids,
 bool drbd_uuid_is_day0(const struct drbd_uuids *ids);
 bool drbd_uuid_rotate(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 		      u64 weak, u64 dagtag, const u64 random[2]);
-u64 drbd_uuid_forced_mask(const struct drbd_uuid_env *env);
 bool drbd_uuid_rotate_by_admin(struct drbd_uuids *ids,
 			       const struct drbd_uuid_env *env, u64 dagtag,
 			       const u64 random[2]);
@@ -134,10 +134,7 @@ void drbd_uuid_forget_peer(struct drbd_uuids *ids, int node, u32 keep);
 enum drbd_exposed_result {
 	DRBD_EXPOSED_SAME,	/* it has the exposed generation */
 	DRBD_EXPOSED_ADOPT,	/* adopt its generation and announce it */
-	/*
-	 * it is newer than what this Primary exposes; possibly demote by force,
-	 * then retry
-	 */
+	/* it is newer than what this Primary exposes; demote or retry */
 	DRBD_EXPOSED_RETRY,
 	DRBD_EXPOSED_OUTDATED,	/* it is older; treat it as Outdated at most */
 	/*
@@ -154,7 +151,10 @@ static inline void drbd_exposed_mark_used(struct drbd_exposed_uuid *exposed)
 	exposed->unused = 0;
 }
 
-/* Call when any two nodes connect, or another node is Primary. */
+/*
+ * Call when any two nodes connect, or another node is Primary. The nodes that
+ * were left behind may then get the exposed UUID from elsewhere.
+ */
 static inline void drbd_exposed_mark_shared(struct drbd_exposed_uuid *exposed)
 {
 	exposed->newest = 0;
@@ -220,14 +220,13 @@ enum drbd_disk drbd_diskless_peer_disk(const struct drbd_uuids *ids,
  * @missing: drbd_bm_has_writes() for the peer, or it missed writes in flight
  *	that cannot be resent
  * @attach: one of the two attaches a disk, see drbd_uuid_either_attaches()
- * @orphaned: this node reported no lost Primary to the peer, but has writes of
- *	one without a peer ack, or writes of this generation that the peer missed
+ * @orphaned: the peer may have missed writes of this generation, such as the
+ *	last ones of a lost Primary, and no reconciliation is offered to it
  * @synced: the bits for the peer predate this node's start or demotion, or
  *	a resync since both were last connected and UpToDate may have brought
  *	writes that the peer lacks
- * @settled: this node sent DRBD_UUID_FLAG_GOT_STABLE with a claim (see
- *	drbd_uuid_claims_newer()), until the two have compared or resynced; or
- *	it asks for a resync
+ * @settled: this node wants to be the source whatever @missing says, e.g.
+ *	after drbd_uuid_claims_newer(), until the two have compared UUIDs
  */
 struct drbd_uuid_flag_input {
 	bool discard;

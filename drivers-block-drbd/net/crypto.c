@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Peer authentication (cram-hmac-alg), payload digests and block digests
+ * Peer authentication and digest algorithms
  *
- * Each side sends a random challenge, and answers the other's with an HMAC
- * keyed with the shared secret. Except with 8.4 peers, the HMAC also covers the
- * responder's node id, which prevents reflection attacks.
+ * With cram-hmac-alg, each side sends a random challenge, and answers the
+ * other's with an HMAC keyed with the shared secret. Except with 8.4 peers, the
+ * HMAC also covers the responder's node id, which prevents reflection attacks.
  */
 
 #include <crypto/hash.h>
@@ -287,12 +287,7 @@ void drbd_integrity_recheck_tx(struct drbd_connection *conn, struct bio *bio,
 			      bio->bi_iter.bi_size);
 }
 
-/*
- * Block digests: verify-alg and csums-alg
- *
- * Both nodes must use the same algorithm. Its name is sent in the handshake and
- * whenever it changes. It cannot change while in use.
- */
+/* Checking the options, and setting up verify-alg and csums-alg */
 
 static int drbd_alg_check(struct drbd_cmd *cmd, const char *name,
 			  const char *what, bool keyed, int err)

@@ -29,9 +29,9 @@ int drbd_send_result(struct drbd_connection *conn, int rv);
  * Sending packets
  *
  * These functions sleep, and return 0 or a negative errno. A transport error
- * also tears down the connection. Packets are never interleaved on a stream,
- * and keep their order. On the data stream, drbd_send_packet() does not wait
- * for the peer; see net/send.c.
+ * also tears down the connection. Packets are never interleaved on a stream.
+ * drbd_send_packet() queues a data stream packet rather than wait for the peer,
+ * unless it has a large tail or the backlog cannot take it.
  */
 
 u32 drbd_send_space(struct drbd_connection *conn);
@@ -81,7 +81,7 @@ struct drbd_packet {
 
 /* Ignore the packet if we don't have its volume. */
 #define DRBD_RX_VOLUME	BIT(0)
-/* A protocol error before authentication, or for a volume that we lack. */
+/* An unknown volume, or -EOPNOTSUPP from the handler, is a protocol error. */
 #define DRBD_RX_IO	BIT(1)
 
 /* Runs in the receiver thread; an error drops the connection. */
@@ -135,8 +135,8 @@ int drbd_bad_packet(struct drbd_connection *conn,
 void drbd_outdate_on_leave(struct drbd_connection *conn, int c);
 void drbd_conn_lost(struct drbd_connection *conn, enum drbd_cstate why);
 void drbd_ping_work(struct work_struct *work);
-void drbd_twopc_ping_work(struct work_struct *work);
-void drbd_ping_ack_work(struct work_struct *work);
+void drbd_probe_work(struct work_struct *work);
+void drbd_pong_work(struct work_struct *work);
 bool drbd_ping_peer(struct drbd_connection *conn);
 bool drbd_ping_peers(struct drbd_resource *res);
 

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Receiving: framing, feature negotiation, dispatch and keep-alive
+ * Receiving packets
  *
- * The data stream is read by the connection's receiver thread. The control
- * stream is parsed in the transport's callback, so its handlers must not sleep.
+ * The data stream is read by one thread per connection, the receiver.
+ * The control stream is parsed in the transport's callback, so its handlers
+ * must not sleep.
  */
 
 #include <linux/jiffies.h>
@@ -17,13 +18,17 @@
 const struct drbd_net_ops *drbd_net_ops __ro_after_init;
 
 /*
- * With fencing or quorum, a Primary assumes that its peer is Outdated after a
- * graceful disconnect, even if the connection fails before the COMMIT arrives.
- * But there will be no COMMIT if this node is still collecting the votes. Call
- * this in each state change that drops the connection without a transaction.
+ * With fencing or quorum, a Primary that commits a graceful disconnect records
+ * its Secondary peer as Outdated. Make that true if the connection ends before
+ * the Secondary has applied the disconnect. Call this in each state change that
+ * drops the connection without a transaction.
+ *
+ * The Primary cannot commit unless we have voted YES or, as the initiator, have
+ * decided. Nor can it later, as this state change aborts the transport.
  */
 void drbd_outdate_on_leave(struct drbd_connection *conn, int c)
 {
+	const struct drbd_twopc *tp = &conn->res->cluster.tp;
 	struct drbd_state_vector *s = &conn->res->st.s;
 	const struct drbd_state_conn *sc = &s->conn[c];
 	unsigned int d;
@@ -31,7 +36,10 @@ void drbd_outdate_on_leave(struct drbd_connection *conn, int c)
 	lockdep_assert_held(&conn->res->st.lock);
 
 	if (!test_bit(DRBD_CONN_PEER_LEAVING, &conn->flags) ||
-	    conn->res->cluster.tp.state == DRBD_TWOPC_PREPARING)
+	    tp->state == DRBD_TWOPC_PREPARING ||
+	    tp->state == DRBD_TWOPC_CHECKING ||
+	    tp->state == DRBD_TWOPC_COLLECTING ||
+	    (tp->state == DRBD_TWOPC_REPLIED && tp->answer != DRBD_TWOPC_YES))
 		return;
 	if (s->old.role == DRBD_ROLE_PRIMARY ||
 	    sc->old.peer_role != DRBD_ROLE_PRIMARY ||
@@ -171,9 +179,10 @@ void drbd_set_recv_timeout(struct drbd_connection *conn, unsigned int factor)
 }
 
 /*
- * A peer may be idle between packets, except during the handshake. That may
- * have completed by the time its timeout expires. And once the peer's states
- * are in, twopc-timeout applies: its vote may wait for a helper or a disk.
+ * Wait for the next packet. A Connected peer may be idle for any time, so a
+ * receive timeout that was set before it became Connected is switched off.
+ * The timeout is also ignored once the peer's handshake packets have arrived:
+ * its vote may wait for a helper or a disk, and twopc-timeout limits that.
  */
 static int drbd_recv_magic(struct drbd_connection *conn, void *buf)
 {
@@ -325,6 +334,9 @@ module_param_cb(protocol_version_max, &version_ops, &protocol_version_max,
 		0644);
 MODULE_PARM_DESC(protocol_version_max, "Do not offer newer versions to peers");
 
+/* The newest protocol version of DRBD 9.1 */
+#define PROTO_91_MAX	121
+
 /* Offer only the features that releases with protocol_version_max had. */
 static void drbd_limit_offer(struct drbd_wire_offer *offer)
 {
@@ -335,9 +347,9 @@ static void drbd_limit_offer(struct drbd_wire_offer *offer)
 	offer->version_max = proto;
 	if (proto < DRBD_PROTO_84_MAX)
 		offer->features = 0;
-	else if (proto < 121)
+	else if (proto < PROTO_91_MAX)
 		offer->features &= v84;
-	else if (proto == 121)
+	else if (proto == PROTO_91_MAX)
 		offer->features &= v84 | DRBD_FF_2PC_V2 | DRBD_FF_RS_SKIP_UUID;
 }
 
@@ -356,7 +368,7 @@ static int drbd_negotiate_features(struct drbd_connection *conn)
 	struct drbd_packet p;
 	int rv;
 
-	/* v08 metadata has no room for what later versions keep track of. */
+	/* v08 metadata cannot store the dagtags and flags of later versions. */
 	if (drbd_resource_is_84(conn->res))
 		own.version_max = DRBD_PROTO_84_MAX;
 	drbd_limit_offer(&own);
@@ -475,7 +487,10 @@ static void drbd_got_ping_ack(struct drbd_connection *conn)
 	drbd_transport_set_rcvtimeo(conn->transport, DRBD_CONTROL_STREAM,
 				    READ_ONCE(conn->conf.ping_int) * HZ);
 	WRITE_ONCE(conn->pings, conn->pings_sent);
-	/* Fully ordered: we see a new request, or its work sees no bit. */
+	/*
+	 * drbd_ping_work() skips a request while the bit is set. Clearing it is
+	 * fully ordered, so we see such a request and queue the work again.
+	 */
 	if (test_and_clear_bit(DRBD_CONN_PING_SENT, &conn->flags) &&
 	    atomic_read(&conn->pings_wanted) != conn->pings)
 		queue_work(drbd_ping_wq, &conn->ping_work);
@@ -690,7 +705,7 @@ void drbd_ping_work(struct work_struct *work)
 }
 
 /* The peer is slow to answer a PREPARE; check that it is alive. */
-void drbd_twopc_ping_work(struct work_struct *work)
+void drbd_probe_work(struct work_struct *work)
 {
 	struct drbd_connection *conn =
 		container_of(work, struct drbd_connection, probe_work.work);
@@ -698,7 +713,7 @@ void drbd_twopc_ping_work(struct work_struct *work)
 	drbd_request_ping(conn);
 }
 
-void drbd_ping_ack_work(struct work_struct *work)
+void drbd_pong_work(struct work_struct *work)
 {
 	struct drbd_connection *conn =
 		container_of(work, struct drbd_connection, pong_work);

@@ -182,7 +182,8 @@ void drbd_backlog_send(struct drbd_connection *conn)
 
 /*
  * Closing the connection would drop the backlog, so give the peer some time to
- * take it. The peer may be waiting here too, and then reads nothing.
+ * take it. That time is limited because the peer's receiver may be waiting here
+ * too, and then does not read.
  */
 void drbd_backlog_wait(struct drbd_connection *conn)
 {
@@ -403,6 +404,7 @@ int drbd_send_protocol(struct drbd_connection *conn)
 		body.protocol.conn_flags |= DRBD_CF_DRY_RUN;
 	strscpy_pad(integrity, conn->conf.integrity_alg);
 	spin_unlock_irq(&conn->res->st.lock);
+	/* Protocol 87 added the name of data-integrity-alg. */
 	len = conn->link.version < 87 ? 0 : strlen(integrity) + 1;
 	return drbd_send_packet(conn, DRBD_P_PROTOCOL, DRBD_NO_VOLUME, &body,
 				integrity, len);
@@ -496,7 +498,6 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 	int c = drbd_states_conn(st, node);
 	const struct drbd_state_dev *sd = &st->s.dev[d];
 	u64 peer = drbd_node_mask(node);
-	/* Resyncs owed to a peer are only reported when it connects. */
 	bool connecting = st->s.conn[c].old.cstate < DRBD_C_CONNECTED;
 	bool attach =
 		!connecting &&
@@ -586,7 +587,7 @@ drbd_uuids_prepare_send(struct drbd_peer_device *pd, u64 flags,
 	if (disk) {
 		bits = drbd_volume_out_of_sync(dev, node);
 		flags |= drbd_volume_uuid_flags(pd);
-		/* A disk that asks a better one for a resync yields as well. */
+		/* The disk states are to decide; the worse disk must lose. */
 		if (flags & DRBD_UUID_FLAG_DISKLESS_PRIMARY &&
 		    flags & DRBD_UUID_FLAG_CRASHED_PRIMARY &&
 		    env.disk < env.peer[node].disk &&
@@ -716,7 +717,10 @@ static int __drbd_send_state(struct drbd_peer_device *pd,
 		if (state.conn == DRBD_R_STARTING_SYNC_S ||
 		    state.conn == DRBD_R_STARTING_SYNC_T)
 			pd->resync.state_withheld = true;
-		/* 8.4 answers only the first disk state above Diskless. */
+		/*
+		 * 8.4 sends its UUIDs and state when it sees our disk leave
+		 * Diskless, and we need them once the disk is Negotiating.
+		 */
 		if (state.disk == DRBD_D_ATTACHING)
 			state.disk = DRBD_D_DISKLESS;
 	}

@@ -7,7 +7,7 @@
  *
  * All operations are called in process context without genl_lock(), and may
  * run concurrently, even on the same object. A command's objects are referenced
- * until its reply is sent. They may be deleted before it gets its locks, so it
+ * until it returns. They may be deleted before it gets its locks, so it
  * must check again that they exist.
  */
 #ifndef DRBD_COMMAND_H
@@ -23,7 +23,6 @@
 #include "../state/observer.h"
 #include "../state/option_rules.h"
 
-/* drbd_attach() calls this as &drbd_cmd.run once it has opened its devices. */
 int drbd_cmd_run(struct drbd_cmd *cmd,
 		 int (*fn)(struct drbd_cmd *cmd, void *arg), void *arg);
 

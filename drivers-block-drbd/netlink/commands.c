@@ -2,9 +2,7 @@
 /*
  * Admin commands
  *
- * The order of the checks is part of the ABI, as tools rely on which error they
- * get. Objects may be deleted while a command waits for its lock, so each
- * command checks for that first.
+ * The order of the checks is ABI, as tools rely on which error they get.
  */
 
 #include <kunit/static_stub.h>
@@ -176,7 +174,7 @@ static int drbd_adm_new_resource(struct drbd_cmd *cmd,
 
 	if (drbd_resource_exists(name))
 		return DRBD_NO_ERROR;
-	rv = drbd_adm_check_name(cmd, name, opts->drbd8_compat_mode);
+	rv = drbd_adm_check_name(cmd, name, drbd_opts_are_84(opts));
 	if (rv != DRBD_NO_ERROR)
 		return rv;
 	rv = drbd_adm_check_res_opts(cmd, opts);
@@ -193,7 +191,7 @@ static int drbd_adm_new_resource(struct drbd_cmd *cmd,
 	if (IS_ERR(res))
 		return PTR_ERR(res) == -ENOMEM ? DRBD_ERR_NOMEM :
 						 DRBD_ERR_INVALID_REQUEST;
-	/* Other commands find it at once, but must not add objects yet. */
+	/* Keep commands from adding objects before the event below is sent. */
 	mutex_lock(&res->conf);
 	drbd_cpus_changed(res);
 	drbd_resource_list_add(res);
@@ -534,7 +532,8 @@ static bool drbd_requests_settled(struct drbd_device *dev)
 static bool drbd_disk_is_releasing(struct drbd_device *dev)
 {
 	guard(spinlock_irq)(&dev->res->st.lock);
-	return drbd_req_disk(dev) == DRBD_D_DISKLESS && dev->backing;
+	return drbd_req_disk(dev) == DRBD_D_DISKLESS &&
+	       (dev->backing || dev->releasing);
 }
 
 /*
@@ -554,7 +553,7 @@ static int drbd_begin_delete_device(struct drbd_cmd *cmd,
 	scoped_guard(spinlock_irq, &res->st.lock) {
 		if (drbd_req_disk(dev) != DRBD_D_DISKLESS || dev->backing)
 			return DRBD_ERR_MINOR_CONFIGURED;
-		/* 8.4 refuses any Primary, but it can demote one volume. */
+		/* 8.4 wants the volume demoted, which needs it closed. */
 		if (drbd_resource_is_84(res) && dev->openers &&
 		    res->st.s.old.role == DRBD_ROLE_PRIMARY) {
 			drbd_cmd_text(cmd, "volume %d is open", dev->volume);
@@ -638,6 +637,8 @@ static int drbd_adm_detach(struct drbd_cmd *cmd,
 	spin_lock_irq(&res->st.lock);
 	if (parms->force && dev->attaching)
 		drbd_backing_abort(dev->attaching);
+	else if (parms->force && dev->backing)	/* may still be Attaching */
+		drbd_backing_abort(dev->backing);
 	skip_lock = parms->force && drbd_req_disk(dev) > DRBD_D_ATTACHING;
 	if (skip_lock)
 		dev->requests++;	/* delays drbd_device_stop() */
@@ -792,7 +793,7 @@ static int drbd_outdate_change(struct drbd_cmd *cmd)
 	was_outdated = dev->outdated;
 	dev->outdated = true;
 	rv = drbd_cmd_change_end(cmd, &chg);
-	/* An Inconsistent disk counts as fenced, also after its resync. */
+	/* Undo the mark, unless a fence-peer handler sees this as success. */
 	if (rv < DRBD_SS_SUCCESS && rv != DRBD_SS_LOWER_THAN_OUTDATED &&
 	    !was_outdated)
 		WRITE_ONCE(dev->outdated, false);
@@ -972,7 +973,7 @@ static int delete_connection(struct drbd_connection *conn, bool force,
 	drbd_notify_object(res, NULL, conn, DRBD_EVENT_DESTROY);
 	drbd_connection_unregister(conn);
 	mutex_unlock(&res->conf);
-	/* Other resyncs may have waited for its pause-sync to end. */
+	/* Other resyncs may have waited for a paused one with this peer. */
 	drbd_resync_after_update(false);
 	return DRBD_NO_ERROR;
 }

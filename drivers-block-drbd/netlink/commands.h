@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Admin commands and events, as all netlink families share them
+ * Functions for the implementation of the admin commands
  */
 #ifndef DRBD_COMMANDS_H
 #define DRBD_COMMANDS_H

@@ -2,11 +2,14 @@
 /*
  * The generic netlink family "drbd2"
  *
- * Policies and operations are generated from
- * Documentation/netlink/specs/drbd2.yaml. A command that cannot be attempted
- * fails with an errno and an extack with its first message and the offending
- * attribute. Otherwise the reply carries the result of the state change, even
- * if it was refused; clients must retry after some of these results.
+ * Generic netlink validates a request, including its nests, with the policies
+ * that are generated from Documentation/netlink/specs/drbd2.yaml. The handlers
+ * therefore parse nests without a policy.
+ *
+ * A command that cannot be carried out fails with an errno and an extack with
+ * its first message and the offending attribute. Otherwise the reply carries
+ * the result of the state change, even if it was refused; clients must retry
+ * after some of these results.
  */
 
 #include <linux/capability.h>
@@ -23,48 +26,46 @@
 struct command {
 	enum drbd_nl_op op;
 	const struct drbd_nl_nest *nest;	/* its parameters, or NULL */
-	const struct nla_policy *policy;
 };
 
 #define COMMAND(number, which)						\
 	[DRBD2_CMD_##number] = { .op = DRBD_NL_##which }
-#define COMMAND_WITH(number, which, parms, rules)			\
-	[DRBD2_CMD_##number] = { .op = DRBD_NL_##which, .nest = &drbd2_##parms##_nest,	\
-				 .policy = drbd2_##rules##_nl_policy }
+#define COMMAND_WITH(number, which, parms)				\
+	[DRBD2_CMD_##number] = { .op = DRBD_NL_##which,			\
+				 .nest = &drbd2_##parms##_nest }
 
 static const struct command commands[] = {
-	COMMAND_WITH(RESOURCE_NEW, NEW_RESOURCE, resource_opts, resource_opts),
+	COMMAND_WITH(RESOURCE_NEW, NEW_RESOURCE, resource_opts),
 	COMMAND(RESOURCE_DEL, DEL_RESOURCE),
-	COMMAND_WITH(RESOURCE_SET, RESOURCE_OPTIONS, resource_opts, resource_opts),
-	COMMAND_WITH(RESOURCE_RENAME, RENAME_RESOURCE, rename, rename_parms),
+	COMMAND_WITH(RESOURCE_SET, RESOURCE_OPTIONS, resource_opts),
+	COMMAND_WITH(RESOURCE_RENAME, RENAME_RESOURCE, rename),
 	COMMAND(RESOURCE_DOWN, DOWN),
-	COMMAND_WITH(RESOURCE_PRIMARY, PRIMARY, set_role, set_role_parms),
-	COMMAND_WITH(RESOURCE_SECONDARY, SECONDARY, set_role, set_role_parms),
-	COMMAND_WITH(RESOURCE_SUSPEND_IO, SUSPEND_IO, suspend_io, suspend_io_parms),
+	COMMAND_WITH(RESOURCE_PRIMARY, PRIMARY, set_role),
+	COMMAND_WITH(RESOURCE_SECONDARY, SECONDARY, set_role),
+	COMMAND_WITH(RESOURCE_SUSPEND_IO, SUSPEND_IO, suspend_io),
 	COMMAND(RESOURCE_RESUME_IO, RESUME_IO),
-	COMMAND_WITH(DEVICE_NEW, NEW_MINOR, device_conf, device_conf),
+	COMMAND_WITH(DEVICE_NEW, NEW_MINOR, device_conf),
 	COMMAND(DEVICE_DEL, DEL_MINOR),
-	COMMAND_WITH(DEVICE_ATTACH, ATTACH, disk_conf, disk_conf),
-	COMMAND_WITH(DEVICE_DETACH, DETACH, detach, detach_parms),
-	COMMAND_WITH(DISK_SET, DISK_OPTIONS, disk_conf, disk_conf),
-	COMMAND_WITH(DEVICE_RESIZE, RESIZE, resize, resize_parms),
+	COMMAND_WITH(DEVICE_ATTACH, ATTACH, disk_conf),
+	COMMAND_WITH(DEVICE_DETACH, DETACH, detach),
+	COMMAND_WITH(DISK_SET, DISK_OPTIONS, disk_conf),
+	COMMAND_WITH(DEVICE_RESIZE, RESIZE, resize),
 	COMMAND(DEVICE_OUTDATE, OUTDATE),
-	COMMAND_WITH(DEVICE_INVALIDATE, INVALIDATE, invalidate, invalidate_parms),
-	COMMAND_WITH(DEVICE_NEW_CURRENT_UUID, NEW_CURRENT_UUID, new_uuid, new_current_uuid_parms),
-	COMMAND_WITH(CONNECTION_NEW, NEW_PEER, net_conf, net_conf),
-	COMMAND_WITH(CONNECTION_DEL, DEL_PEER, disconnect, disconnect_parms),
-	COMMAND_WITH(CONNECTION_CONNECT, CONNECT, connect, connect_parms),
-	COMMAND_WITH(CONNECTION_DISCONNECT, DISCONNECT, disconnect, disconnect_parms),
-	COMMAND_WITH(CONNECTION_SET, NET_OPTIONS, net_conf, net_conf),
+	COMMAND_WITH(DEVICE_INVALIDATE, INVALIDATE, invalidate),
+	COMMAND_WITH(DEVICE_NEW_CURRENT_UUID, NEW_CURRENT_UUID, new_uuid),
+	COMMAND_WITH(CONNECTION_NEW, NEW_PEER, net_conf),
+	COMMAND_WITH(CONNECTION_DEL, DEL_PEER, disconnect),
+	COMMAND_WITH(CONNECTION_CONNECT, CONNECT, connect),
+	COMMAND_WITH(CONNECTION_DISCONNECT, DISCONNECT, disconnect),
+	COMMAND_WITH(CONNECTION_SET, NET_OPTIONS, net_conf),
 	COMMAND(CONNECTION_FORGET, FORGET_PEER),
 	COMMAND(PATH_NEW, NEW_PATH),
 	COMMAND(PATH_DEL, DEL_PATH),
-	COMMAND_WITH(PEER_DEVICE_SET, PEER_DEVICE_OPTIONS, peer_device_conf, peer_device_conf),
-	COMMAND_WITH(PEER_DEVICE_INVALIDATE, INVALIDATE_PEER, invalidate_peer,
-		     invalidate_peer_parms),
+	COMMAND_WITH(PEER_DEVICE_SET, PEER_DEVICE_OPTIONS, peer_device_conf),
+	COMMAND_WITH(PEER_DEVICE_INVALIDATE, INVALIDATE_PEER, invalidate_peer),
 	COMMAND(PEER_DEVICE_PAUSE_SYNC, PAUSE_SYNC),
 	COMMAND(PEER_DEVICE_RESUME_SYNC, RESUME_SYNC),
-	COMMAND_WITH(PEER_DEVICE_START_OV, START_VERIFY, start_ov, start_ov_parms),
+	COMMAND_WITH(PEER_DEVICE_START_OV, START_VERIFY, start_ov),
 	COMMAND(TIMEOUT_TYPE_GET, TIMEOUT_TYPE),
 };
 
@@ -176,8 +177,8 @@ static int drbd2_get_context(struct drbd_nl_request *req,
 	if (!info->attrs[DRBD2_A_CONTEXT])
 		return DRBD_NO_ERROR;
 	err = nla_parse_nested(tb, DRBD2_A_CONTEXT_MAX,
-			       info->attrs[DRBD2_A_CONTEXT],
-			       drbd2_context_nl_policy, info->extack);
+			       info->attrs[DRBD2_A_CONTEXT], NULL,
+			       info->extack);
 	if (err)
 		return DRBD_ERR_MANDATORY_TAG;
 	name = tb[DRBD2_A_CONTEXT_RESOURCE_NAME];
@@ -198,6 +199,19 @@ static int drbd2_get_context(struct drbd_nl_request *req,
 	return DRBD_NO_ERROR;
 }
 
+/* Unlike the family "drbd", don't let a minor make up for an unknown name. */
+static int drbd2_resolve(struct drbd_nl_request *req)
+{
+	struct drbd_cmd *cmd = &req->cmd;
+	int result = drbd_nl_resolve(req);
+
+	if (result != DRBD_NO_ERROR || req->op == DRBD_NL_NEW_RESOURCE ||
+	    !cmd->resource_name || cmd->resource)
+		return result;
+	drbd_cmd_text(cmd, "unknown resource");
+	return DRBD_ERR_RES_NOT_KNOWN;
+}
+
 int drbd2_nl_pre_doit(const struct genl_split_ops *ops, struct sk_buff *skb,
 		      struct genl_info *info)
 {
@@ -215,7 +229,7 @@ int drbd2_nl_pre_doit(const struct genl_split_ops *ops, struct sk_buff *skb,
 		return -ENOMEM;
 	result = drbd2_get_context(req, info);
 	if (result == DRBD_NO_ERROR)
-		result = drbd_nl_resolve(req);
+		result = drbd2_resolve(req);
 	if (result == DRBD_NO_ERROR) {
 		info->user_ptr[0] = req;
 		return 0;
@@ -278,8 +292,7 @@ static const char *drbd2_get_address(struct nlattr *nest,
 {
 	struct nlattr *tb[DRBD2_A_ADDRESS_MAX + 1];
 
-	if (nla_parse_nested(tb, DRBD2_A_ADDRESS_MAX, nest,
-			     drbd2_address_nl_policy, extack))
+	if (nla_parse_nested(tb, DRBD2_A_ADDRESS_MAX, nest, NULL, extack))
 		return "invalid";
 	memset(address, 0, sizeof(*address));
 	if (NL_REQ_ATTR_CHECK(extack, nest, tb, DRBD2_A_ADDRESS_FAMILY))
@@ -345,9 +358,8 @@ static int drbd2_get_path(struct drbd_nl_request *req, struct genl_info *info)
 }
 
 static int drbd2_get_parms(struct drbd_nl_request *req, struct genl_info *info,
-			   const struct command *command)
+			   const struct drbd_nl_nest *nest)
 {
-	const struct drbd_nl_nest *nest = command->nest;
 	struct nlattr *tb[DRBD_NL_ATTR_MAX + 1], *attr;
 	bool defaults;
 
@@ -360,8 +372,7 @@ static int drbd2_get_parms(struct drbd_nl_request *req, struct genl_info *info,
 		NL_SET_ERR_ATTR_MISS(info->extack, NULL, nest->attr);
 		return drbd_nl_missing_attr(req, "net-conf");
 	}
-	if (attr && nla_parse_nested(tb, nest->max, attr, command->policy,
-				     info->extack))
+	if (attr && nla_parse_nested(tb, nest->max, attr, NULL, info->extack))
 		return DRBD_ERR_MANDATORY_TAG;
 	defaults = nla_get_flag(info->attrs[DRBD2_A_SET_DEFAULTS]);
 	return drbd_nl_read_parms(req, nest, attr, tb, defaults, info->extack);
@@ -369,17 +380,13 @@ static int drbd2_get_parms(struct drbd_nl_request *req, struct genl_info *info,
 
 static int drbd2_doit(struct sk_buff *skb, struct genl_info *info)
 {
-	static const struct command attach_parms = {
-		.nest = &drbd2_attach_nest,
-		.policy = drbd2_attach_parms_nl_policy,
-	};
 	struct drbd_nl_request *req = info->user_ptr[0];
 	int result, err;
 
-	result = drbd2_get_parms(req, info, &commands[info->genlhdr->cmd]);
+	result = drbd2_get_parms(req, info, commands[info->genlhdr->cmd].nest);
 	if (result == DRBD_NO_ERROR && req->op == DRBD_NL_ATTACH &&
 	    info->attrs[DRBD2_A_ATTACH_PARMS])
-		result = drbd2_get_parms(req, info, &attach_parms);
+		result = drbd2_get_parms(req, info, &drbd2_attach_nest);
 	if (result == DRBD_NO_ERROR)
 		result = drbd_nl_run(req);
 	err = drbd2_to_errno(req, info, result);
@@ -429,10 +436,10 @@ DOIT(peer_device_start_ov)
 DOIT(timeout_type_get)
 
 /*
- * The family "drbd2": dumps and events
+ * The family "drbd2": reporting objects
  *
- * An object is one nest with its identifiers, state and statistics, the same in
- * dumps and events. Only dumps include the options.
+ * An object is one nest with its identifiers, state and statistics. The dump of
+ * one kind of object adds the options.
  */
 
 #define NO_PAD	(-1)
@@ -866,9 +873,10 @@ static int drbd2_put_dump_object(struct sk_buff *skb,
 static int drbd2_put_dump_msg(struct sk_buff *skb, struct netlink_callback *cb,
 			      struct drbd_nl_dump *dump)
 {
+	const struct genl_info *info = genl_info_dump(cb);
 	void *header = genlmsg_put(skb, NETLINK_CB(cb->skb).portid,
-				   cb->nlh->nlmsg_seq, &drbd2_nl_family,
-				   NLM_F_MULTI, genl_info_dump(cb)->genlhdr->cmd);
+				   cb->nlh->nlmsg_seq, info->family,
+				   NLM_F_MULTI, info->genlhdr->cmd);
 	int err = header ? drbd2_put_dump_object(skb, cb, dump) : -EMSGSIZE;
 
 	return drbd_nl_end_msg(skb, header, err);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Family drbd: the fixed header and replies, the same in all versions
+ * Family drbd: the fixed header and replies
  */
 #ifndef DRBD_NL_HEADER_H
 #define DRBD_NL_HEADER_H

@@ -13,9 +13,9 @@
 
 /*
  * The operations and their policies are the generated ones in drbd_nl_gen.c.
- * Each request gets exactly one reply, with the result in its fixed header;
- * only malformed requests get an errno. Unlike in the other dialects,
- * CAP_NET_ADMIN is enough for all of them, as it is in 8.4.
+ * A request gets one reply with the result in its fixed header, or an errno if
+ * it is malformed or its failure has no result code. Unlike in drbd2,
+ * CAP_NET_ADMIN is enough for all commands, as it is in 8.4.
  */
 
 #define COMMAND(cmd, object, op) \
@@ -257,6 +257,7 @@ static int drbd_v1_dump_initial_state(struct sk_buff *skb,
 
 	if (!snapshot->resource.is_84 || event->object == DRBD_EVENT_PATH)
 		return 0;
+	/* dump->more counts the paths, which are left out here. */
 	if (event->object == DRBD_EVENT_CONNECTION)
 		more = snapshot->n_devices;
 	else if (event->object == DRBD_EVENT_DEVICE)
@@ -323,6 +324,7 @@ static int drbd_v1_dump_start(struct netlink_callback *cb)
 	if (!attr || drbd_nl_dump_filter(dump, nla_data(attr)))
 		return 0;
 	dump->trailer_due = true;
+	/* As in 8.4, only this dump reports an unknown name with an errno. */
 	if (cmd != DRBD_ADM_GET_STATUS)
 		return 0;
 	drbd_nl_dump_free(dump);
@@ -551,6 +553,23 @@ int drbd_v1_resolve(struct drbd_v1_request *v1, enum drbd_nl_need need)
 	return rv;
 }
 
+/* The strictest fencing policy of all disks. Overwrites v1->dump. */
+static u32 drbd_v1_strictest_fencing(struct drbd_v1_request *v1)
+{
+	struct drbd_nl_request *req = v1->req;
+	struct drbd_dump_84 *dump = &v1->dump;
+	u32 policy = DRBD_FENCING_DONT_CARE;
+	s32 volume = -1;
+
+	while (req->commands->dump_84(req->cmd.resource, volume, dump) &&
+	       dump->has_device) {
+		if (dump->device.state.disk != DRBD_D_DISKLESS)
+			policy = max(policy, dump->fencing);
+		volume = dump->device.state.volume;
+	}
+	return policy;
+}
+
 /* A resource has no peer if it is new, or if "down" has failed half way. */
 static int drbd_v1_add_peer(struct drbd_v1_request *v1)
 {
@@ -561,7 +580,7 @@ static int drbd_v1_add_peer(struct drbd_v1_request *v1)
 	if (!cmd->connection) {
 		drbd_options_default(&drbd_net_options, conf);
 		strscpy(conf->name, "peer");
-		conf->fencing_policy = v1->dump.fencing;
+		conf->fencing_policy = drbd_v1_strictest_fencing(v1);
 		rv = drbd_v1_run_op(v1, DRBD_NL_NEW_PEER);
 		if (rv == DRBD_NO_ERROR)
 			rv = drbd_v1_find_objects(v1);
@@ -593,7 +612,7 @@ static int drbd_v1_new_resource(struct drbd_v1_request *v1)
 	if (rv != DRBD_NO_ERROR)
 		return rv;
 	rv = drbd_v1_add_peer(v1);
-	/* This is refused if a concurrent request has added the peer. */
+	/* Undo, unless a concurrent request has added the peer for us. */
 	if (rv != DRBD_NO_ERROR &&
 	    drbd_v1_run_op(v1, DRBD_NL_DEL_RESOURCE) == DRBD_ERR_NET_CONFIGURED)
 		rv = DRBD_NO_ERROR;
@@ -648,12 +667,12 @@ static int drbd_v1_set_fencing(struct drbd_v1_request *v1, u32 policy)
 
 /*
  * Fencing comes first, because it decides the state in which a disk attaches.
- * Setting the resync options cannot fail once they are validated. So it is done
+ * Resync options that have been validated are not refused. So they are set
  * before an attach, which may start a resync, but after a change of disk
  * options, which may be refused.
  *
- * Must be serialized: until the disk is attached, its fencing policy does not
- * count when that of another volume is set.
+ * The caller holds res->v1. set_fencing_84() only counts attached disks, so a
+ * request for another volume could else lower the policy just before an attach.
  */
 static int drbd_v1_configure_disk(struct drbd_v1_request *v1)
 {
@@ -734,6 +753,7 @@ static int drbd_v1_connect(struct drbd_v1_request *v1)
 
 	if (!v1->ends.local.len || !v1->ends.remote.len)
 		return drbd_cmd_invalid(&v1->req->cmd, "connection endpoint(s) missing");
+	/* As in 8.4, these errors come before DRBD_ERR_NET_CONFIGURED. */
 	if (ends && same_address(&ends->local, &v1->ends.local))
 		return DRBD_ERR_LOCAL_ADDR;
 	if (ends && same_address(&ends->remote, &v1->ends.remote))
@@ -786,7 +806,7 @@ static int drbd_v1_disconnect(struct drbd_v1_request *v1)
 	return rv;
 }
 
-/* Without a peer, 8.4 only invalidates if it is StandAlone and has @role. */
+/* Unless connected, 8.4 only invalidates if it is StandAlone and has @role. */
 static int drbd_v1_invalidate(struct drbd_v1_request *v1, enum drbd_nl_op op,
 			      enum drbd_node_role role)
 {
@@ -820,7 +840,7 @@ static int drbd_v1_promote(struct drbd_v1_request *v1)
 	return drbd_v1_run_op(v1, DRBD_NL_NEW_CURRENT_UUID);
 }
 
-/* Without a peer, 8.4 only creates a UUID if it is StandAlone. */
+/* Unless connected, 8.4 only creates a UUID if it is StandAlone. */
 static int drbd_v1_new_uuid(struct drbd_v1_request *v1)
 {
 	const struct drbd_dump_84 *dump = &v1->dump;
@@ -895,7 +915,8 @@ int drbd_v1_run(struct drbd_v1_request *v1, enum drbd_nl_op op)
  * touched, not even by DRBD_GENL_F_SET_DEFAULTS.
  *
  * max_bio_bvecs and unplug_watermark have no effect. They are stored because
- * "drbdadm adjust" sets what differs, and detaches the disk for the former.
+ * "drbdadm adjust" sets each option that does not read back as configured, and
+ * detaches the disk to set max_bio_bvecs.
  */
 
 #define RES(attr, kind, member) \
@@ -1116,7 +1137,7 @@ int drbd_v1_put_res_opts(struct sk_buff *skb, const struct drbd_res_opts *opts)
 	struct nlattr *nest = nla_nest_start(skb, DRBD_NLA_RESOURCE_OPTS);
 	char mask[DRBD_CPU_MASK_SIZE];
 
-	/* The tools reject the whole nest if the mask is longer. */
+	/* drbd2 can set a longer mask; the tools would reject the nest. */
 	strscpy(mask, opts->cpu_mask);
 	if (!nest || nla_put_string(skb, DRBD_A_RES_OPTS_CPU_MASK, mask) ||
 	    nla_put_u32(skb, DRBD_A_RES_OPTS_ON_NO_DATA, opts->on_no_data))

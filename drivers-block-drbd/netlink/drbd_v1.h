@@ -60,8 +60,8 @@ int drbd_v1_resolve(struct drbd_v1_request *v1, enum drbd_nl_need need);
 int drbd_v1_run(struct drbd_v1_request *v1, enum drbd_nl_op op);
 
 /*
- * 8.4 forgets addresses and net options whenever it becomes StandAlone, and
- * "drbdadm adjust" reconnects for that reason. Returns NULL in that state.
+ * Returns NULL for a StandAlone connection. 8.4 forgets the addresses in that
+ * state, and "drbdadm adjust" only reconnects if it finds them missing.
  */
 static inline const struct drbd_path_addrs *
 drbd_v1_addresses(const struct drbd_connection_state *conn)

@@ -43,7 +43,7 @@ void drbd_v1_view_snapshot(const struct drbd_snapshot *snapshot, unsigned int d,
 	view->peer_device = peer ? &snapshot->peer_devices[d] : &no_peer_device;
 }
 
-/* 8.4 has no Detaching: its number is Failed, and later ones are one lower. */
+/* 8.4 has no Detaching. Failed has that number; later states are one lower. */
 static enum drbd_disk_state drbd_v1_disk_state(u32 disk)
 {
 	return disk > DRBD_D_DETACHING ? disk - 1 : disk;
@@ -274,6 +274,7 @@ static int drbd_v1_put_peer_device(struct sk_buff *skb,
 		.peer_dev_out_of_sync = pd->out_of_sync,
 		.peer_dev_resync_failed = pd->resync_failed,
 		.peer_dev_bitmap_uuid = pd->bitmap_uuid,
+		/* 8.4 knows only the flags below this one. */
 		.peer_dev_flags = pd->flags & (DRBD_MDF_PEER_DEVICE_SEEN - 1),
 	};
 
@@ -336,8 +337,8 @@ int drbd_v1_put_notification(struct sk_buff *skb,
  * There are two streams in the one multicast group, each with its own sequence
  * numbers: DRBD_ADM_EVENT with the state word of a minor ("drbdsetup events",
  * wait-connect, wait-sync), and notifications about objects ("drbdsetup
- * events2"). Version 1 announces less than the other dialects, and listeners
- * complain about gaps, so it cannot use their numbers.
+ * events2"). Version 1 announces less than drbd2, and listeners complain about
+ * gaps, so it cannot use the sequence numbers of family.c.
  *
  * As in 8.4, the connection and its peer devices are announced as created when
  * it leaves StandAlone, and as destroyed when it returns there. The initial
@@ -415,7 +416,11 @@ static void drbd_v1_send_helper(const struct drbd_v1_view *view,
 	drbd_v1_multicast(skb, drbd_nl_end_msg(skb, header, err));
 }
 
-/* An event outside of a state change */
+/*
+ * An event outside of a state change. Of the changes, 8.4 reports only the
+ * progress of a resync or verify. The creation and destruction of a connection
+ * are left to drbd_v1_notify_change().
+ */
 void drbd_v1_notify(const struct drbd_event *event)
 {
 	const struct drbd_v1_reason progress = { .sib = SIB_SYNC_PROGRESS };
@@ -550,7 +555,7 @@ void drbd_v1_notify_change(const struct drbd_snapshot *old,
 	for (d = 0; d < new->n_devices; d++) {
 		drbd_v1_view_snapshot(old, d, &before);
 		drbd_v1_view_snapshot(new, d, &after);
-		/* A device that has been deleted since is left blank. */
+		/* drbd_snapshot_fill() leaves a deleted device blank. */
 		if (!after.device->resource[0])
 			continue;
 		reason.prev = drbd_v1_state(&before);

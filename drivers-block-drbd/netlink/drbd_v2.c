@@ -2,11 +2,12 @@
 /*
  * The generic netlink family "drbd", version 2, used by drbd-utils 9
  *
- * Each request gets exactly one reply, with the result in its fixed header.
- * Requests that are not permitted or malformed, such as those with an unknown
- * nest, get an errno instead. Unknown attributes within a nest are ignored, for
- * tools that are newer than the kernel. The policies therefore end at the
- * nests, whose attributes are validated as they are read.
+ * A command is answered with its result in the fixed header, also if one of its
+ * parameters is invalid. It gets an errno if it is not permitted, if its
+ * header, top level or context is malformed, or if it fails for a reason that
+ * has no DRBD result code. Unknown attributes within a nest are ignored, for
+ * tools that are newer than the kernel. The policy therefore ends at the nests,
+ * whose attributes are validated as they are read.
  */
 
 #include <linux/array_size.h>
@@ -21,12 +22,12 @@
 
 /*
  * Attribute tables
- *
- * The gaps belong to options that were moved or removed; tools may still send
- * them.
  */
 
-/* Option attributes, in the order of the tables in state/option_rules.c */
+/*
+ * Option attributes, in the order of the tables in state/option_rules.c. The
+ * missing numbers are those of options that were moved or removed.
+ */
 static const u8 disk_conf_attrs[] = {
 	1, 2, 3, 4, 6, 9, 10, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27,
 };
@@ -48,16 +49,18 @@ static const u8 peer_device_opts_attrs[] = {
 	1, 2, 3, 4, 5, 6, 7, 8, 9,
 };
 
-#define OPTIONS(name, number, set)					\
+#define OPTIONS(name, number, set, count)				\
+	static_assert(ARRAY_SIZE(name##_attrs) == (count));		\
 	static const struct drbd_nl_nest drbd_v2_##name##_nest = {	\
 		.attr = DRBD_V2_##number, .max = DRBD_NL_ATTR_MAX,	\
 		.options = &(set), .attrs = name##_attrs }
 
-OPTIONS(disk_conf, DISK_CONF, drbd_disk_options);
-OPTIONS(res_opts, RES_OPTS, drbd_res_options);
-OPTIONS(net_conf, NET_CONF, drbd_net_options);
-OPTIONS(device_conf, DEVICE_CONF, drbd_device_options);
-OPTIONS(peer_device_opts, PEER_DEVICE_OPTS, drbd_peer_device_options);
+OPTIONS(disk_conf, DISK_CONF, drbd_disk_options, DRBD_NR_DISK_OPTIONS);
+OPTIONS(res_opts, RES_OPTS, drbd_res_options, DRBD_NR_RES_OPTIONS);
+OPTIONS(net_conf, NET_CONF, drbd_net_options, DRBD_NR_NET_OPTIONS);
+OPTIONS(device_conf, DEVICE_CONF, drbd_device_options, DRBD_NR_DEVICE_OPTIONS);
+OPTIONS(peer_device_opts, PEER_DEVICE_OPTS, drbd_peer_device_options,
+	DRBD_NR_PEER_DEVICE_OPTIONS);
 
 #define PARM(number, kind, member)	DRBD_NL_FIELD(number, kind, drbd_nl_parms, member)
 
@@ -281,6 +284,7 @@ static const struct command commands[] = {
 	COMMAND_WITH(RENAME_RESOURCE, RENAME_RESOURCE, rename),
 };
 
+/* Nest 8 only exists in version 1. */
 static const struct nla_policy policy[DRBD_V2_NEST_MAX + 1] = {
 	[DRBD_V2_CFG_REPLY ... DRBD_V2_RESIZE_PARMS] = { .type = NLA_NESTED },
 	[DRBD_V2_START_OV_PARMS ... DRBD_V2_NEST_MAX] = { .type = NLA_NESTED },
@@ -297,7 +301,7 @@ static bool get_u32(const struct nlattr *attr, u32 *value)
 	return true;
 }
 
-/* An error here means a malformed request, and is returned as an errno. */
+/* A malformed context is answered with an errno. */
 static int drbd_v2_get_context(struct drbd_nl_request *req,
 			       struct genl_info *info)
 {
@@ -341,9 +345,11 @@ static int drbd_v2_get_path(struct drbd_nl_request *req,
 	struct nlattr *tb[DRBD_V2_PEER_ADDR + 1];
 	unsigned int i;
 
-	if (!nest || nla_parse_nested_deprecated(tb, DRBD_V2_PEER_ADDR, nest,
-						 NULL, NULL))
+	if (!nest)
 		return drbd_nl_missing_attr(req, names[0]);
+	if (nla_parse_nested_deprecated(tb, DRBD_V2_PEER_ADDR, nest, NULL,
+					NULL))
+		return drbd_nl_invalid_attr(req, "nest");
 	for (i = 0; i < ARRAY_SIZE(names); i++) {
 		if (!tb[DRBD_V2_MY_ADDR + i])
 			return drbd_nl_missing_attr(req, names[i]);
@@ -381,7 +387,7 @@ static int drbd_v2_pre_doit(const struct genl_split_ops *ops,
 	struct drbd_nl_request *req;
 	int err;
 
-	/* Tools of any version must be able to run "down". */
+	/* During an upgrade, tools of any version may take a resource down. */
 	if (info->genlhdr->version != DRBD_V2_VERSION &&
 	    ops->cmd != DRBD_V2_DOWN) {
 		GENL_SET_ERR_MSG(info, "wrong API version");
@@ -429,7 +435,7 @@ static int drbd_v2_doit(struct sk_buff *skb, struct genl_info *info)
 		result = drbd_v2_get_parms(req, info);
 	if (result == DRBD_NO_ERROR)
 		result = drbd_nl_run(req);
-	/* An errno; commands avoid those that collide with enum drbd_rv. */
+	/* Below the lowest enum drbd_rv, it is an errno. */
 	if (result < DRBD_SS_HANDSHAKE_RETRY)
 		return result;
 
@@ -505,10 +511,7 @@ static int put_nest(struct sk_buff *skb, const struct drbd_nl_nest *nest,
 {
 	struct nlattr *start = nla_nest_start_noflag(skb, nest->attr);
 
-	if (!start ||
-	    (nest->options ?
-	     drbd_nl_put_options(skb, nest, from, 0, DRBD_V2_PAD) :
-	     drbd_nl_put_fields(skb, nest, from, DRBD_V2_PAD)))
+	if (!start || drbd_nl_put_fields(skb, nest, from, DRBD_V2_PAD))
 		return -EMSGSIZE;
 	nla_nest_end(skb, start);
 	return 0;
@@ -712,7 +715,7 @@ static const enum drbd_nl_dump_kind dump_kinds[] = {
 	[DRBD_V2_GET_INITIAL_STATE] = DRBD_NL_DUMP_STATE,
 };
 
-/* Restrict the dump to one resource, if the request names one. */
+/* A dump of devices, connections, peer devices or paths may name a resource. */
 static int drbd_v2_dump_filter(struct drbd_nl_dump *dump,
 			       const struct genl_info *info,
 			       struct netlink_ext_ack *extack)
@@ -733,6 +736,7 @@ static int drbd_v2_dump_filter(struct drbd_nl_dump *dump,
 		return 0;
 	if (nla_strscpy(name, attr, sizeof(name)) < 0 ||
 	    !drbd_nl_dump_filter(dump, name)) {
+		/* The trailer will report the unknown resource. */
 		dump->done = true;
 		dump->trailer_due = true;
 	}
@@ -768,17 +772,15 @@ static int drbd_v2_dump_done(struct netlink_callback *cb)
 	return 0;
 }
 
-/* Without privileges, omit the secret's attribute altogether. */
-static int put_net_conf(struct sk_buff *skb, const struct drbd_net_conf *conf,
-			bool admin)
+static int put_options(struct sk_buff *skb, const struct drbd_nl_nest *nest,
+		       const void *conf, u8 without)
 {
-	struct nlattr *nest = nla_nest_start_noflag(skb, DRBD_V2_NET_CONF);
+	struct nlattr *start = nla_nest_start_noflag(skb, nest->attr);
 
-	if (!nest ||
-	    drbd_nl_put_options(skb, &drbd_v2_net_conf_nest, conf,
-				admin ? 0 : DRBD_OPTION_SECRET, DRBD_V2_PAD))
+	if (!start ||
+	    drbd_nl_put_options(skb, nest, conf, without, DRBD_V2_PAD))
 		return -EMSGSIZE;
-	nla_nest_end(skb, nest);
+	nla_nest_end(skb, start);
 	return 0;
 }
 
@@ -795,7 +797,8 @@ static int drbd_v2_put_object(struct sk_buff *skb, struct netlink_callback *cb,
 	case DRBD_NL_DUMP_RESOURCES:
 		return drbd_v2_put_context(skb, res->name, DRBD_UNSET,
 					   DRBD_UNSET, NULL, NULL) ?:
-		       put_nest(skb, &drbd_v2_res_opts_nest, &dump->res.opts) ?:
+		       put_options(skb, &drbd_v2_res_opts_nest,
+				   &dump->res.opts, 0) ?:
 		       put_nest(skb, &drbd_v2_resource_info_nest, res) ?:
 		       put_nest(skb, &drbd_v2_resource_statistics_nest, res);
 	case DRBD_NL_DUMP_DEVICES:
@@ -803,19 +806,21 @@ static int drbd_v2_put_object(struct sk_buff *skb, struct netlink_callback *cb,
 					DRBD_UNSET, NULL, NULL))
 			return -EMSGSIZE;
 		if (dump->device.has_disk &&
-		    put_nest(skb, &drbd_v2_disk_conf_nest,
-			     &dump->device.disk_conf))
+		    put_options(skb, &drbd_v2_disk_conf_nest,
+				&dump->device.disk_conf, 0))
 			return -EMSGSIZE;
-		return put_nest(skb, &drbd_v2_device_conf_nest,
-				&dump->device.conf) ?:
+		return put_options(skb, &drbd_v2_device_conf_nest,
+				   &dump->device.conf, 0) ?:
 		       put_nest(skb, &drbd_v2_device_info_nest, dev) ?:
 		       put_device_statistics(skb, dev);
 	case DRBD_NL_DUMP_CONNECTIONS:
 		return drbd_v2_put_context(skb, conn->resource, DRBD_UNSET,
 					   conn->peer_node_id, conn->name,
 					   NULL) ?:
-		       put_net_conf(skb, &dump->connection.conf,
-				    drbd_nl_may_dump_secrets(cb)) ?:
+		       put_options(skb, &drbd_v2_net_conf_nest,
+				   &dump->connection.conf,
+				   drbd_nl_may_dump_secrets(cb) ?
+				   0 : DRBD_OPTION_SECRET) ?:
 		       drbd_v2_put_paths(skb, conn) ?:
 		       put_nest(skb, &drbd_v2_connection_info_nest, conn) ?:
 		       put_nest(skb, &drbd_v2_connection_statistics_nest, conn);
@@ -826,8 +831,8 @@ static int drbd_v2_put_object(struct sk_buff *skb, struct netlink_callback *cb,
 		       put_nest(skb, &drbd_v2_peer_device_info_nest, pd) ?:
 		       put_nest(skb, &drbd_v2_peer_device_statistics_nest,
 				pd) ?:
-		       put_nest(skb, &drbd_v2_peer_device_opts_nest,
-				&dump->peer_device.conf);
+		       put_options(skb, &drbd_v2_peer_device_opts_nest,
+				   &dump->peer_device.conf, 0);
 	case DRBD_NL_DUMP_PATHS:
 		return drbd_v2_put_context(skb, path->resource, DRBD_UNSET,
 					   path->peer_node_id, path->conn_name,

@@ -14,14 +14,16 @@
 #define DRBD_V2_CONTINUES	0x8000
 
 /*
- * Once the "mandatory" flag of an attribute, now NLA_F_NET_BYTEORDER. In the
- * paths of a connection, "drbdsetup show" compares the type without masking it.
+ * DRBD 8.4 used this bit, which is NLA_F_NET_BYTEORDER, to mark an attribute as
+ * mandatory. "drbdsetup show" only recognizes the addresses in the paths of a
+ * connection if their attribute type has it set.
  */
 #define DRBD_V2_PATH_BIT	0x4000
 
 /* Padding attribute for 64-bit values */
 #define DRBD_V2_PAD		0
 
+/* Message types */
 enum {
 	DRBD_V2_NEW_MINOR = 5,
 	DRBD_V2_DEL_MINOR = 6,

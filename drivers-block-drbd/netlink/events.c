@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Events and dumps of the configured objects
+ * Reporting the state of the configured objects
  */
 
 #include <linux/slab.h>
@@ -212,7 +212,10 @@ static bool drbd_announced(struct drbd_resource *res, u32 volume, u32 node_id)
 	       (node_id == DRBD_UNSET || (conn && conn->announced));
 }
 
-/* Only StandAlone connections can be unknown, and those do not change. */
+/*
+ * Report no change for objects that listeners do not know. Connections need no
+ * such care, as they stay StandAlone while they are unknown.
+ */
 static void drbd_hide_unannounced(struct drbd_resource *res,
 				  const struct drbd_state_vector *s,
 				  struct drbd_snapshot *old,
@@ -265,6 +268,7 @@ static struct drbd_dump_84 *drbd_event_alloc_84(struct drbd_resource *res)
 	return kzalloc_obj(struct drbd_dump_84, GFP_NOIO | __GFP_NOFAIL);
 }
 
+/* Fill @dump, if any. No volume lies above DRBD_MAX_VOLUME. */
 static void drbd_event_dump_84(struct drbd_resource *res,
 			       struct drbd_device *dev,
 			       struct drbd_dump_84 *dump)
@@ -286,8 +290,10 @@ union drbd_object_state {
 };
 
 /*
- * Describe the current state of @dev, of @conn, of their peer device if both
- * are given, or else of @res. Returns false if the object has been deleted.
+ * Describe the current state of @dev, or else of @res. Returns false if the
+ * object has been deleted.
+ * With @conn, describe that connection instead.
+ * With both @dev and @conn, describe their peer device.
  */
 static bool drbd_fill_event(struct drbd_resource *res, struct drbd_device *dev,
 			    struct drbd_connection *conn,
@@ -412,8 +418,9 @@ static void drbd_event_group_add(struct event_group *group,
 }
 
 /*
- * Send create or destroy events for @dev or @conn and its peer devices, or for
- * the resource if both are NULL. The object must exist. May sleep.
+ * Send create or destroy events for @dev or @conn, or for the resource if both
+ * are NULL. The object must exist. May sleep.
+ * The peer devices of @dev or @conn get such events too.
  *
  * The caller holds the mutex under which it adds or removes the object, so that
  * the initial state of a new listener agrees with the events that follow.
@@ -513,14 +520,8 @@ void drbd_notify_helper(struct drbd_resource *res, struct drbd_device *dev,
 	kfree_sensitive(event.dump_84);
 }
 
-/*
- * Netlink dumps of the configured objects
- *
- * A dump resumes from the number of the previous object (-1 to start), which
- * may have been deleted since. The functions return false at the end.
- */
+/* Dumps; see &struct drbd_commands for their arguments and results. */
 
-/* Returns false if the resource has been deleted. */
 bool drbd_dump_resource(struct drbd_resource *res,
 			struct drbd_resource_dump *dump)
 {

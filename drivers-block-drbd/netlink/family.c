@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Registration, dumps and event delivery, common to all dialects
+ * Registration of the dialects, and common code for reporting state
  */
 
 #include <linux/capability.h>
@@ -38,9 +38,8 @@ bool drbd_nl_may_dump_secrets(const struct netlink_callback *cb)
  * whatever follows them. Every object that exists throughout under one name is
  * listed exactly once.
  *
- * The initial state for event listeners is recorded all at once. Events that a
- * listener has queued may be older; applied in order, they end in the current
- * state all the same.
+ * The initial state for event listeners is different: the first part of that
+ * dump takes a snapshot of each resource.
  */
 
 /*
@@ -413,10 +412,7 @@ int drbd_nl_register(struct drbd_nl_dialect *dialect)
 	return 0;
 }
 
-/*
- * Waits for requests. Unfinished dumps, and commands whose caller was killed,
- * hold a module reference instead.
- */
+/* Waits for running requests. An unfinished dump pins the module instead. */
 void drbd_nl_unregister(struct drbd_nl_dialect *dialect)
 {
 	mutex_lock(&notify_mutex);

@@ -547,7 +547,7 @@ static int drbd_cmd_thread(void *data)
 
 /**
  * drbd_cmd_run() - run a command so that its caller can be killed
- * @cmd: the command; must not be used after DRBD_ERR_INTR
+ * @cmd: the command; @fn may still be using it after DRBD_ERR_INTR
  * @fn: does the work
  * @arg: passed to @fn, which may outlive the caller
  *
@@ -566,7 +566,7 @@ int drbd_cmd_run(struct drbd_cmd *cmd,
 		container_of(cmd, struct drbd_nl_request, cmd);
 	struct task_struct *task;
 
-	/* Module exit waits for the caller, but not for a thread. */
+	/* genl_unregister_family() waits for the caller, not for a thread. */
 	if (!try_module_get(THIS_MODULE))
 		return fn(cmd, arg);
 	task = kthread_create(drbd_cmd_thread, req, "drbd_cmd/%d",
@@ -574,7 +574,8 @@ int drbd_cmd_run(struct drbd_cmd *cmd,
 	/* Run it directly: the command may be what relieves memory pressure. */
 	if (IS_ERR(task)) {
 		module_put(THIS_MODULE);
-		/* The caller was killed. Only @fn can free any other @arg. */
+		/* -EINTR means that the caller was killed. */
+		/* Even then, @fn has to free an @arg other than the request. */
 		if (PTR_ERR(task) == -EINTR && arg == req)
 			return DRBD_ERR_INTR;
 		return fn(cmd, arg);

@@ -161,9 +161,9 @@ int drbd_wire_header_encode(const struct drbd_wire_header *head, u8 *buf,
  * go away, like the node id of a peer that is being reconfigured, but not for a
  * version mismatch.
  *
- * Some versions are refused although they match: 110 to 117 can deadlock in the
- * handshake, and RESYNC_DAGTAG with version 121 sends acks that match no
- * request.
+ * Some peers are refused although the versions match. DRBD 9 began with version
+ * 110, and can deadlock in the handshake up to 117. With version 121 and
+ * RESYNC_DAGTAG (DRBD 9.2.0 to 9.2.2), it sends acks that match no request.
  */
 
 /* RESYNC_DAGTAG is broken in this version. */

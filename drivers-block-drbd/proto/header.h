@@ -6,6 +6,7 @@
 #define DRBD_HEADER_H
 
 #include <linux/errno.h>
+#include <linux/types.h>
 
 /* Size of the largest header, and of the prefix that determines the size */
 #define DRBD_WIRE_MAX_HEADER	16

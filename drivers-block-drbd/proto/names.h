@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Node ids, roles, states and state change results
+ * Numbers and names that all layers share
  *
  * The values are part of the wire protocol, the netlink ABI or the on-disk
  * format and must not change.
@@ -11,8 +11,8 @@
 #include <linux/types.h>
 
 /*
- * Node ids are 0 to DRBD_NODES - 1. Node masks are u64 with bit i for node i,
- * so a complemented mask has bits set above the valid ids.
+ * Node ids are 0 to DRBD_NODES - 1. Node masks are u64 with bit i for node i.
+ * A complemented mask has bits set above the valid ids.
  */
 #define DRBD_NODES		32
 #define DRBD_MAX_PEERS		(DRBD_NODES - 1)
@@ -37,7 +37,10 @@ enum drbd_node_role {
 	DRBD_ROLE_SECONDARY = 2,
 };
 
-/* Shares its number space with enum drbd_repl: Connected equals Off. */
+/*
+ * State of a connection. The wire protocol has one field for this and for enum
+ * drbd_repl, whose values therefore start at that of Connected.
+ */
 enum drbd_cstate {
 	DRBD_C_STANDALONE = 0,		/* not trying to connect */
 	DRBD_C_DISCONNECTING = 1,	/* only StandAlone may follow */
@@ -120,7 +123,7 @@ enum drbd_rv {
 	DRBD_SS_IN_TRANSIENT_STATE = -18,
 	DRBD_SS_CONCURRENT_ST_CHG = -19,
 	DRBD_SS_O_VOL_PEER_PRI = -20,
-	DRBD_SS_INTERRUPTED = -21,	/* 8.4: cannot outdate unconnected */
+	DRBD_SS_INTERRUPTED = -21,	/* SS_OUTDATE_WO_CONN in 8.4 */
 	DRBD_SS_PRIMARY_READER = -22,
 	DRBD_SS_TIMEOUT = -23,
 	DRBD_SS_WEAKLY_CONNECTED = -24,

@@ -260,7 +260,6 @@ static const struct drbd_wire_field retcode_fields[] = {
 #define V2	.features = DRBD_FF_2PC_V2
 #define NOT_V2	.without = DRBD_FF_2PC_V2
 
-/* Existing receivers OR the padding into primary_nodes, so it must be zero. */
 static const struct drbd_wire_field twopc_prepare_fields[] = {
 	U32(twopc, tid, NOT_ZERO),
 	U32(twopc, flags, TWOPC_FLAGS, V2),
@@ -365,7 +364,8 @@ static const struct drbd_wire_field offer_fields[] = {
 /*
  * A row has the name, the stream (D for data, C for control), the scope, and
  * the first and last protocol version. L() gives the layout of the fixed part,
- * T() the kind of tail, FF_* a required feature.
+ * T() the kind of tail, FF_* a required feature. The first version is 86 if
+ * only the feature counts, and may be one that drbd_wire_negotiate() refuses.
  */
 #define PACKET(_name, _stream, _scope, _since, _until, ...) { \
 	.name = "P_" #_name, \
@@ -510,7 +510,10 @@ static struct tail_range wire_tail_range(const struct drbd_wire_link *link,
 	case DRBD_WIRE_TAIL_NONE:
 		break;
 	case DRBD_WIRE_TAIL_DATA:
-		/* Never empty: 8.4.11 and 9 do not send a flush as P_DATA. */
+		/*
+		 * Not empty: 8.4.11 and 9 send no P_DATA for an empty flush.
+		 * Older releases that do are not supported; see guarantees.rst.
+		 */
 		return (struct tail_range) {
 			link->data_digest + (1 << DRBD_SECTOR_SHIFT),
 			link->data_digest + DRBD_WIRE_MAX_BIO,
@@ -571,7 +574,7 @@ static int wire_check_length(const struct drbd_wire_link *link,
 
 /*
  * Validate a received header; returns the packet, or NULL with @err set. On
- * success, the payload length fits the fixed part and the tail, and an int.
+ * success, @head->len covers the fixed part and a tail of a valid length.
  */
 const struct drbd_wire_packet *
 drbd_wire_check_header(const struct drbd_wire_link *link,

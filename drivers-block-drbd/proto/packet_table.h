@@ -99,9 +99,9 @@ static inline bool drbd_wire_field_present(const struct drbd_wire_link *link,
 }
 
 /*
- * Packet numbers; the missing ones are unused or obsolete. RS is resync, OV
- * online verify. *_DAGTAG_RE* and *_ID add a dagtag or block id to an older
- * packet.
+ * Packet numbers. 0xfff1 and 0xfff2, which open a socket, belong to the
+ * transport; other missing ones are unused or obsolete. RS is resync, OV online
+ * verify. *_DAGTAG_RE* and *_ID add a dagtag or block id to an older packet.
  */
 enum drbd_wire_number {
 	DRBD_P_DATA = 0x00,		/* replicated write */
@@ -121,7 +121,7 @@ enum drbd_wire_number {
 	DRBD_P_AUTH_CHALLENGE = 0x10,
 	DRBD_P_AUTH_RESPONSE = 0x11,
 	DRBD_P_STATE_CHG_REQ = 0x12,	/* per-volume state change request */
-	DRBD_P_PING = 0x13,	/* keep-alive; flushes the control stream */
+	DRBD_P_PING = 0x13,		/* keep-alive */
 	DRBD_P_PING_ACK = 0x14,
 	DRBD_P_RECV_ACK = 0x15,		/* protocol B ack */
 	DRBD_P_WRITE_ACK = 0x16,	/* protocol C ack */

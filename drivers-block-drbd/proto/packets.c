@@ -2,11 +2,9 @@
 /*
  * Encoding and decoding of packets
  *
- * Packets only differ in the position, width and valid range of their fields,
- * so they are described by the tables in packet_table.c. The same checks thus
- * apply to sending and receiving, the length is checked once up front, and
- * errors can name the field. Which packets and fields exist depends on the
- * agreed version and features.
+ * The fixed parts of packets only differ in the position, width and valid range
+ * of their fields, so they are described by the tables in packet_table.c. Which
+ * packets and fields exist depends on the agreed version and features.
  */
 
 #include <linux/array_size.h>
@@ -111,7 +109,7 @@ static const u8 mirrored_conn[CONN_MASK + 1] = {
 	[DRBD_R_WF_BITMAP_S] = DRBD_R_WF_BITMAP_T,
 	[DRBD_R_WF_BITMAP_T] = DRBD_R_WF_BITMAP_S,
 	[DRBD_R_VERIFY_S] = DRBD_R_VERIFY_T,
-	[CONN_MASK] = CONN_MASK,
+	[CONN_MASK] = CONN_MASK,	/* for mirroring a mask */
 };
 
 /* Mirror a request's mask or value; unrequestable fields become zero. */
@@ -360,8 +358,9 @@ static bool field_decode(const struct drbd_wire_field *field, const u8 *buf,
 	case DRBD_WIRE_UINT:
 		*value = load_be(buf, field->width);
 		/*
-		 * A diskless 8.4 peer refuses a discard with a size of 0 minus
-		 * that of the data-integrity-alg digest.
+		 * When a diskless 8.4 peer refuses a discard, it acks the size
+		 * of the data, 0, minus that of the data-integrity-alg digest.
+		 * Accept that underflow as 0.
 		 */
 		if (field->range == DRBD_WIRE_ACKED &&
 		    *value > U32_MAX - DRBD_WIRE_MAX_DIGEST)
@@ -522,8 +521,8 @@ int drbd_wire_encode(const struct drbd_wire_link *link,
  *
  * Many packets have successors with a block id, a dagtag or room for more
  * nodes, and acks that used to be told apart by their block id now have their
- * own numbers. The rest of the driver only uses the newest form; it is mapped
- * here to what the peers have agreed on.
+ * own numbers. Senders name the newest form, and it is mapped here to what the
+ * peers have agreed on.
  */
 
 /* First protocol version in which resync replies echo the block id */
@@ -572,6 +571,7 @@ u64 drbd_wire_resync_id(u32 version, u64 block_id)
 	return drbd_wire_has_ids(version) ? block_id : DRBD_WIRE_ID_SYNCER;
 }
 
+/* Before VERSION_IDS, acks of resync data and of writes share their numbers. */
 enum drbd_wire_ack drbd_wire_ack_meaning(u32 version, u32 number, u64 block_id)
 {
 	bool guess = !drbd_wire_has_ids(version);
@@ -625,6 +625,7 @@ u32 drbd_wire_write_flags(const struct drbd_wire_link *link,
 		flags |= DRBD_DP_FLUSH;
 	if (zeroes)
 		flags |= DRBD_DP_ZEROES;
+	/* Without DRBD_FF_WZEROES, zeroing is sent as a discard that zeroes. */
 	if (write->discard || (write->zeroes && !(zeroes && write->no_unmap)))
 		flags |= DRBD_DP_DISCARD;
 	if (link->version < 100)

@@ -102,7 +102,7 @@ struct drbd_wire_link {
 /* Flags of writes, in dp_flags */
 enum drbd_wire_dp {
 	DRBD_DP_RW_SYNC = 0x002,
-	DRBD_DP_MAY_SET_IN_SYNC = 0x004,	/* a resync is running */
+	DRBD_DP_MAY_SET_IN_SYNC = 0x004,	/* during a resync or verify */
 	DRBD_DP_FUA = 0x010,
 	DRBD_DP_FLUSH = 0x020,
 	DRBD_DP_DISCARD = 0x040,	/* with P_ZEROES: may deallocate */
@@ -206,18 +206,23 @@ struct drbd_wire_uuids {
 	u64 bitmap_uuid;	/* P_UUIDS only */
 	u64 history[2];		/* P_UUIDS only */
 	u64 dirty_bits;		/* out-of-sync bits for the receiver */
-	u64 uuid_flags;		/* DRBD_UUID_FLAG_*; may include unknown bits */
-	u64 node_mask;		/* weak nodes, or authoritative nodes */
+	u64 uuid_flags;		/* may include unknown bits */
+	/* weak nodes; if @uuid_flags says unstable, the nodes that cause it */
+	u64 node_mask;
 	u64 bitmap_uuids_mask;	/* P_UUIDS110: whose bitmap UUID follows */
 };
 
-/* Always set in the flags of a request with the DRBD_FF_2PC_V2 layout */
+/*
+ * Always set in the flags of a request with the DRBD_FF_2PC_V2 layout. The
+ * codec passes the others on: bit 30 says that the outcome carries the
+ * reachable nodes, bit 29 that no Primary has access to good data.
+ */
 #define DRBD_WIRE_HAS_FLAGS	0x80000000
 
 /* P_TWOPC_PREPARE, _PREP_RSZ, _COMMIT, _ABORT */
 struct drbd_wire_twopc {
 	u32 tid;		/* transaction id, not 0 */
-	u32 flags;		/* 0 without DRBD_FF_2PC_V2 */
+	u32 flags;		/* see above; 0 without DRBD_FF_2PC_V2 */
 	s32 initiator_node_id;
 	s32 target_node_id;	/* DRBD_NO_NODE for all */
 	u64 nodes_to_reach;	/* nodes that have not been sent it yet */
@@ -226,13 +231,13 @@ struct drbd_wire_twopc {
 	u16 dds_flags;		/* PREP_RSZ: DRBD_SIZE_* */
 	u64 primary_nodes;	/* COMMIT, ABORT; resize: diskful ones */
 	/*
-	 * COMMIT, ABORT: reachable nodes (DRBD_TWOPC_HAS_REACHABLE), the new
-	 * size in sectors (resize), or drbd_wire_twopc_verdict()
+	 * COMMIT, ABORT: for a resize, the new size in sectors; otherwise the
+	 * reachable nodes with bit 30 of @flags, or drbd_wire_twopc_verdict()
 	 */
 	u64 verdict;
 };
 
-/* The verdict field of a COMMIT without DRBD_TWOPC_HAS_REACHABLE */
+/* Without the reachable nodes, the verdict field repeats the change. */
 static inline u64 drbd_wire_twopc_verdict(struct drbd_wire_change change)
 {
 	return (u64)change.mask << 32 | change.val;
@@ -261,7 +266,13 @@ struct drbd_wire_in_sync {
 	u32 size;	/* bytes */
 };
 
-/* P_FLUSH_REQUESTS, P_FLUSH_FORWARD, P_FLUSH_REQUESTS_ACK */
+/*
+ * A resync target, the initiator, sends P_FLUSH_REQUESTS to a Primary. That
+ * sends its due P_PEER_ACKs, and behind them on the control stream
+ * P_FLUSH_FORWARD to its other peers. The Primary and each of those then send
+ * P_FLUSH_REQUESTS_ACK to the initiator, on the data stream, behind the
+ * P_OUT_OF_SYNC packets that they owe it for the earlier writes.
+ */
 struct drbd_wire_flush {
 	u64 flush_sequence;	/* chosen by the initiator, not 0 */
 	s32 node_id;	/* the initiator (FORWARD), or the Primary (ACK) */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Bitmap exchange, and UUID updates at the end of a resync
+ * Bitmap exchange, and what the UUIDs of the peers mean for a resync
  *
  * On the wire a bit always represents 4 KiB, whatever block size the nodes use.
  * The receiver ORs the bits in, so duplicates are harmless but a lost bit is
@@ -9,10 +9,10 @@
  * Both sides track the bit and word position. A plain packet starts on a 64-bit
  * word, even if the preceding compressed packet ended inside that word.
  *
- * With a block size other than 4 KiB, existing peers expect plain packet sizes
- * that cannot be met, so everything is compressed. Runs are rounded to the
- * larger block size, as the receiver would do anyway, which makes them long
- * enough to always compress.
+ * With a block size other than 4 KiB, DRBD 9.3 sends plain packets of another
+ * length than it accepts. So from protocol 90 on, everything is compressed
+ * then. Runs are rounded to the larger block size, as the receiver would do
+ * anyway, which makes them long enough to compress.
  */
 
 #include <linux/bitops.h>
@@ -357,7 +357,7 @@ unsigned int drbd_bm_xfer_saved(const struct drbd_bm_xfer *xfer)
 /*
  * UUID updates at the end of a resync, local or between other nodes
  *
- * Only the target knows that a resync has ended. It announces that by sending
+ * A DRBD 9 target decides when a resync has ended. It announces that by sending
  * UUIDs with the source's generation. The packet can be lost with the
  * connection, so at the next handshake a source that still has a bitmap UUID
  * for a node of its own generation infers the end. Both sides must derive who
@@ -378,13 +378,16 @@ static bool peer_has_generation(const struct drbd_uuid_peer *peer, u64 uuid)
 	    peer->disk < DRBD_D_INCONSISTENT || peer->disk == DRBD_D_UNKNOWN ||
 	    peer->uuids->flags & DRBD_UUID_FLAG_SYNC_TARGET)
 		return false;
-	/* Such a Primary announces generations that its disk does not have. */
+	/* A Primary rotates its UUID even if only its peers have the data. */
 	if (peer->role == DRBD_ROLE_PRIMARY && peer->disk != DRBD_D_UP_TO_DATE)
 		return false;
 	return drbd_uuid_equal(peer->uuids->current_uuid, uuid);
 }
 
-/* The peer may have advanced since the source last saw it. */
+/*
+ * Is @peer still behind @source, whose bitmap UUID for it is @tracked? It may
+ * have reported a later generation to us since the source last saw it.
+ */
 static bool peer_behind_source(const struct drbd_uuid_peer *peer,
 			       const struct drbd_peer_uuids *source,
 			       u64 tracked)
@@ -408,10 +411,23 @@ bool drbd_uuid_known(const struct drbd_uuids *ids, u64 uuid)
 }
 
 /*
- * Mask of the nodes for which the source's bitmap UUID is valid here too, which
- * spares them a full resync. Either it is ours already, or it lies between our
- * old generation and the new one. All blocks that the resync has brought are
- * marked, but not those with an equal checksum, which may differ in between.
+ * Has a diskless node exposed newer data (@seen) than this disk has?
+ *
+ * Such a node refuses a disk whose data is unrelated to its exposed UUID, so a
+ * UUID that we do not know is a newer one.
+ */
+bool drbd_uuid_is_behind(const struct drbd_uuids *ids, u64 seen)
+{
+	return !drbd_uuid_unset(seen) && !drbd_uuid_known(ids, seen);
+}
+
+/*
+ * Mask of the nodes for which we can take over the source's bitmap UUID, which
+ * spares them a full resync from us. Either it is ours already, or it is a
+ * generation between our old one, @start, and the new one. The resync has set
+ * the bits of all slots for the blocks that it wrote, which covers the changes
+ * since that generation. But csums-alg skips a block that was changed and
+ * changed back, and the node may have the content from in between.
  */
 static u64 slots_to_inherit(const struct drbd_uuids *ids,
 			    const struct drbd_uuid_env *env,
@@ -473,9 +489,11 @@ u64 drbd_uuid_resync_finished(struct drbd_uuids *ids,
 			continue;
 		}
 		/*
-		 * If the node may have the source's current UUID, record that,
-		 * so that our next rotation is not skipped. Otherwise, in the
-		 * same generation, the old bitmap UUID stays valid.
+		 * A bitmap UUID equal to the current one says that the node may
+		 * have that generation. With an older one, drbd_uuid_rotate()
+		 * would see no need for a new UUID before we write without that
+		 * node. If the resync was within one generation, our old bitmap
+		 * UUID stays valid.
 		 */
 		if (inherit & drbd_node_mask(n) ||
 		    drbd_uuid_equal(view->bitmap[n], view->current_uuid))
@@ -533,10 +551,14 @@ bool drbd_uuid_inherits_writes(const struct drbd_uuids *ids,
  * P_PEERS_IN_SYNC clears them, but is not sent for busy extents, nor about
  * nodes that are not connected to the source.
  *
- * A node that a Primary has lost keeps its generation until the next request.
- * It may still lack a write that failed there, and that the resync has brought.
- * Once the Primary is gone, any node may lack its last writes, so the bits for
- * a connected one are left to a recheck, which needs protocol 120.
+ * While a Primary is connected, only UpToDate peers qualify. A node that the
+ * Primary has lost keeps the current UUID until the next request, but may lack
+ * a write that failed on it and that the resync has brought here. Without a
+ * Primary, any node may lack the last writes of the former one. If the resync
+ * is known to have brought those, @env->owed keeps the bits. Otherwise they are
+ * left to the source's bitmap. As a precaution, the bits for a connected good
+ * disk stay too: the two nodes can read and compare those blocks (a "recheck"),
+ * and from protocol 120 on resync the ones that differ.
  */
 u64 drbd_uuid_obsolete(const struct drbd_uuids *ids,
 		       const struct drbd_uuid_env *env)
@@ -569,11 +591,11 @@ static bool uuids_diverged(const struct drbd_uuids *ids,
 }
 
 /*
- * Has the node with the UUIDs @view diverged from an UpToDate peer that is
- * ahead of this disk? A resync from it would leave two connected UpToDate disks
- * with different data. So would one from an older generation on a Primary,
- * which has already exposed that of the peer. If the older node is @primary, it
- * would outdate the peer, and go on without its writes.
+ * Does node N, with the UUIDs @view, conflict with an UpToDate peer P that is
+ * ahead of this disk? If N has diverged from P, a resync from N would leave two
+ * connected UpToDate disks with different data. An N that is merely older
+ * conflicts if we are Primary, as we have exposed the data of P, or if N is
+ * (@primary), as N would outdate P and go on without the writes on P.
  */
 bool drbd_uuid_peer_forks(const struct drbd_uuids *ids,
 			  const struct drbd_uuid_env *env,
@@ -703,8 +725,11 @@ static int uuid_find_slot(const struct drbd_uuids *ids, u64 uuid)
 }
 
 /*
- * If @from has no complete bitmap, leave @to alone; its own has more bits set.
- * Likewise while either slot still waits for the bits of an earlier copy.
+ * Give node @to the bitmap UUID and the bitmap of node @from. If @from has no
+ * complete bitmap, leave @to alone, which at worst resyncs too much. Likewise
+ * while either slot waits for the bits of an earlier copy, which
+ * DRBD_MDF_PEER_FULL_SYNC indicates.
+ *
  * A node gets at most one copy in each of the two steps of
  * drbd_uuid_detect_finished(), which bounds @moves->copies.
  */
@@ -762,6 +787,7 @@ static void uuid_node_resynced(struct drbd_uuids *ids,
 		    !env->peer[from].uuids->dirty_bits &&
 		    !(env->owed & drbd_node_mask(n)))
 			moves->clear |= drbd_node_mask(n);
+		/* A third node has resynced the sender; its P_STATE follows. */
 		if (n == from && env->role != DRBD_ROLE_PRIMARY &&
 		    env->disk == DRBD_D_UP_TO_DATE &&
 		    env->peer[n].repl == DRBD_R_ESTABLISHED &&
@@ -776,6 +802,7 @@ static void uuid_node_resynced(struct drbd_uuids *ids,
 	/* A running resync uses the sender's slot. */
 	if (n == from && env->peer[from].repl > DRBD_R_ESTABLISHED)
 		return;
+	/* Use our slot for that generation, if by its dagtag it is later. */
 	found = uuid_find_slot(ids, env->peer[from].uuids->current_uuid);
 	if (found != DRBD_NO_NODE && found != n &&
 	    (s64)(ids->slots[found].dagtag - ids->slots[n].dagtag) > 0)
@@ -783,8 +810,9 @@ static void uuid_node_resynced(struct drbd_uuids *ids,
 }
 
 /*
- * The sender has the same bitmap UUID for two nodes; do likewise, but do not go
- * back to an earlier generation. A sync target enters its own old one for all
+ * The sender has the bitmap UUID @uuid for @n and another absent node, so one
+ * may have been resynced from the other. Move @n to @uuid too, unless we know
+ * it to have a later generation: a sync target enters its own old UUID for all
  * absent nodes, also for those that left after it.
  */
 static void uuid_follow_slot_copy(struct drbd_uuids *ids, u64 uuid, int n,
@@ -836,9 +864,10 @@ static void uuid_detect_slot_copies(struct drbd_uuids *ids,
  *	were resynced to them since their bitmap UUID was set
  * @moves: returns what changed
  *
- * The caller updates the bitmaps while no writes are in flight, and sends the
- * new UUIDs. For a peer in the handshake it also updates the record of what was
- * sent, or that handshake would restart.
+ * The caller updates the bitmaps and sends the new UUIDs. For a peer in the
+ * handshake it also updates the record of what was sent, or that handshake
+ * would restart. It sets DRBD_MDF_PEER_FULL_SYNC for the destination of a copy
+ * until the bits are on disk, in case of a crash.
  */
 void drbd_uuid_detect_finished(struct drbd_uuids *ids,
 			       const struct drbd_uuid_env *env, int from,
@@ -865,7 +894,7 @@ void drbd_uuid_detect_finished(struct drbd_uuids *ids,
 			uuid_node_resynced(ids, env, from, n, same, partial,
 					   moves);
 	}
-	/* Two nodes that followed each other's copies would never agree. */
+	/* The copies below are not announced; peers would echo them forever. */
 	moves->notify_peers = moves->changed;
 	uuid_detect_slot_copies(ids, env, from, partial, moves);
 }
@@ -929,9 +958,10 @@ u64 drbd_uuid_reported_weak(const struct drbd_uuid_env *env)
 
 /*
  * Mask of the peers that get neither peer acks nor P_FLUSH_FORWARD from
- * @primary. A Primary without data does not outdate the nodes that it is not
- * connected to. They have another generation, or at least no Primary neighbor;
- * one that has connected to it since is unstable, and names it as the reason.
+ * @primary, as they are not connected to it. It lists them as weak, but they
+ * may still be UpToDate: a Primary without data outdates no one. Skip a node
+ * that has connected to it since. Such a node is unstable and names @primary as
+ * its neighbor, or at least has its UUID and is no stable Secondary.
  */
 u64 drbd_uuid_unreached_peers(const struct drbd_uuid_env *env, int primary)
 {

@@ -72,6 +72,7 @@ bool drbd_uuid_inherits_writes(const struct drbd_uuids *ids,
 u64 drbd_uuid_obsolete(const struct drbd_uuids *ids,
 		       const struct drbd_uuid_env *env);
 bool drbd_uuid_known(const struct drbd_uuids *ids, u64 uuid);
+bool drbd_uuid_is_behind(const struct drbd_uuids *ids, u64 seen);
 bool drbd_uuid_peer_forks(const struct drbd_uuids *ids,
 			  const struct drbd_uuid_env *env,
 			  const struct drbd_peer_uuids *view, bool primary);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The end of a resync, and telling third nodes about it
+ * The end of a resync, and what must precede it
  *
  * When the target finds no more bits set, it adopts the source's data
  * generation. It then sends its UUIDs followed by its state, from which the
@@ -24,10 +24,12 @@
 #include "resync_rules.h"
 
 /*
- * After a reconciliation resync, we have the lost Primary's writes as far as
- * the source did. Record that, so as not to fall back to a third node's.
+ * Once all volumes are reconciled, take over the source's dagtag of the lost
+ * Primary. Otherwise a survivor with fewer writes could become our source.
+ * A volume with @failed blocks is not reconciled until a later resync from the
+ * same peer succeeds.
  */
-static void drbd_reconcile_finished(struct drbd_peer_device *pd)
+static void drbd_reconcile_finished(struct drbd_peer_device *pd, bool failed)
 {
 	struct drbd_connection *conn = pd->conn;
 	struct drbd_connection *lost;
@@ -38,7 +40,7 @@ static void drbd_reconcile_finished(struct drbd_peer_device *pd)
 
 	lockdep_assert_held(&pd->dev->res->st.lock);
 
-	if (!pd->catches_up)
+	if (!pd->catches_up || failed)
 		return;
 	pd->catches_up = false;
 	xa_for_each(&conn->peer_devices, i, other) {
@@ -61,7 +63,7 @@ static noinline_for_stack bool drbd_source_lags(struct drbd_peer_device *pd)
 }
 
 /*
- * Does the source, by its last report, follow a Primary that is none for us?
+ * Did the source last report a Primary neighbor that we do not see as Primary?
  * After a demotion, no flush round covers the last writes, and P_OUT_OF_SYNC
  * for them may be on its way. The source's next report follows those.
  */
@@ -190,7 +192,7 @@ static bool drbd_source_is_older(struct drbd_peer_device *pd)
 	const struct drbd_uuids *ids = &pd->dev->uuids;
 
 	return !drbd_peer_has_uuid(&pd->uuids, ids->current_uuid) &&
-	       drbd_uuid_in_history(ids->history, pd->uuids.current_uuid);
+	       drbd_uuid_known(ids, pd->uuids.current_uuid);
 }
 
 /*
@@ -294,7 +296,7 @@ drbd_resync_finish_state_change(struct drbd_peer_device *pd, u64 outdated,
 		return false;
 	}
 	pd->questions.n = 0;
-	/* Otherwise both sides would keep requesting resyncs. */
+	/* Our claim to newer data must not start yet another resync. */
 	if (!drbd_repl_is_verify(input->repl))
 		dev->settled &= ~drbd_node_mask(pd->conn->node_id);
 	sp = drbd_pd_state(pd);
@@ -311,7 +313,7 @@ drbd_resync_finish_state_change(struct drbd_peer_device *pd, u64 outdated,
 		st->s.dev[d].new.crashed_primary = true;
 	if (input->target) {
 		sp->new.reconcile_running = false;
-		drbd_reconcile_finished(pd);
+		drbd_reconcile_finished(pd, input->failed);
 		drbd_resync_forget_source(pd);
 	}
 	if (input->target && !input->failed && input->stable)
@@ -393,7 +395,7 @@ void drbd_resync_finish_target(struct drbd_peer_device *pd)
 	struct drbd_in_sync_range range;
 	struct drbd_connection *conn;
 
-	/* The ping below ensures that the source has processed this. */
+	/* Only a hint: with writes in flight, it is sent after the end. */
 	scoped_guard(spinlock_irq, &dev->res->st.lock) {
 		if (drbd_in_sync_end(&pd->resync.walk, &range))
 			drbd_in_sync_report(dev, pd->conn->node_id, &range);
@@ -545,11 +547,15 @@ bool drbd_resync_peer_reports_end(struct drbd_peer_device *pd, u8 before,
 						    state->conn,
 						    r->start_direct &&
 						    !r->start_target);
+	/* Note a lost disk at once: the writes that follow must set bits. */
+	if (event == DRBD_REPORT_FINISH_LATER &&
+	    state->disk < DRBD_D_INCONSISTENT)
+		event = DRBD_REPORT_NONE;
 	if (event == DRBD_REPORT_FINISH_LATER && r->rx_done)
 		event = DRBD_REPORT_FINISH;
 	if (event == DRBD_REPORT_FINISH_LATER ||
 	    event == DRBD_REPORT_SKIP_START)
-		pd->resync.remember = true;
+		pd->resync.end_seen = true;
 	if (r->start_direct)
 		drbd_resync_kick(pd, 0);
 	spin_unlock_irq(&st->lock);
@@ -655,10 +661,10 @@ bool drbd_flush_peer_reached(struct drbd_peer_device *pd,
 }
 
 /*
- * The peer has lost @primary, and has accounted for its writes. If it is our
- * source and the only UpToDate peer, that Primary sends no new UUID that would
- * report it as weak. It cannot send it P_FLUSH_FORWARD either, so stop waiting
- * for its P_FLUSH_REQUESTS_ACK.
+ * @pd has lost @primary and accounted for its writes. It gets no more
+ * P_FLUSH_FORWARD, so a resync from @pd must not wait for P_FLUSH_REQUESTS_ACK.
+ * We normally learn that from the weak nodes in the Primary's new UUID, but
+ * there is none if @pd has the only UpToDate disk.
  */
 void drbd_flush_source_lost_primary(struct drbd_peer_device *pd, int primary)
 {
@@ -750,7 +756,7 @@ void drbd_flush_down(struct drbd_connection *conn)
 	drbd_flush_peer_lost(&res->flush_rounds, conn->node_id);
 	conn->flush.ack.due = 0;
 	conn->flush.forward.due = 0;
-	conn->flush.came = false;
+	conn->flush.joined = false;
 }
 
 /*
@@ -1002,8 +1008,8 @@ static bool drbd_in_sync_credible(struct drbd_peer_device *from,
 	switch (drbd_pd_repl(pd)) {
 	case DRBD_R_OFF:
 		/*
-		 * No new UUID stands for our last writes, only these bits. A
-		 * resync from another node could undo them unnoticed.
+		 * After a loss of quorum, these bits alone record our last
+		 * writes. A resync from another node could undo them unnoticed.
 		 */
 		return !drbd_req_state(pd->dev)->old.primary_lost_quorum;
 	case DRBD_R_SYNC_SOURCE:
@@ -1017,8 +1023,8 @@ static bool drbd_in_sync_credible(struct drbd_peer_device *from,
 		return !drbd_recheck_allowed(pd);
 	case DRBD_R_PAUSED_SYNC_T:
 		/*
-		 * We would never request these blocks. So the sender must be
-		 * the one that supplies them instead, from the same data.
+		 * Without the bits, our paused resync skips these blocks. So
+		 * the sender must supply them instead, from the same data.
 		 */
 		return drbd_pd_repl(from) == DRBD_R_SYNC_TARGET &&
 		       drbd_uuid_equal(from->uuids.current_uuid,
@@ -1062,8 +1068,11 @@ int drbd_got_peers_in_sync(struct drbd_connection *conn, int volume,
 		return 0;
 	/* The packet is only a hint, and may have crossed a resize. */
 	if (!drbd_rs_range_valid(body->sector, body->size,
-				 get_capacity(dev->disk)))
+				 get_capacity(dev->disk))) {
+		drbd_info_ratelimited(from, "ignoring P_PEERS_IN_SYNC for %llus +%u, beyond the end\n",
+				      body->sector, body->size);
 		return 0;
+	}
 	for (node = 0; node < DRBD_NODES; node++) {
 		slot = &dev->uuids.slots[node];
 		pd = drbd_device_peer(dev, node);

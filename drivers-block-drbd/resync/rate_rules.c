@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Rate control, request selection, ordering and progress of resyncs
+ * Rules for the scheduling and the pace of resyncs
  *
  * A resync should use the spare bandwidth of network and disks without filling
  * buffers that delay application I/O. The bandwidth is unknown, so the
@@ -120,7 +120,7 @@ void drbd_resync_tick_budget(struct drbd_resync_plan *plan,
 
 	if (plan->nr)
 		blocks4k = drbd_resync_plan_tick(plan, conf, input, &want) / 8;
-	/* A rate below one block per tick, 40 KiB/s, must not stall. */
+	/* A rate below one block per tick must not stall. */
 	if (!blocks4k && !input->in_flight)
 		blocks4k = 1;
 	*budget = (struct drbd_resync_budget) {};
@@ -153,11 +153,11 @@ u32 drbd_resync_next_tick(u32 done, u32 budget, bool cut_short)
 /*
  * All requests, of @answered sectors, were answered @elapsed jiffies into the
  * tick. Returns the jiffies until the next one should start, or -EAGAIN to
- * leave the timer alone. @rate is the limit in KiB/s, or 0.
+ * leave the timer alone. @rate is the limit in KiB/s, or 0. Not for a tick that
+ * max-buffers has limited: &drbd_resync_budget.refill_ns applies to that.
  *
  * Without this, the disks would idle after a tick of a few small requests.
- * Requests below the maximum size, @max_kib, are weighted up for their
- * overhead.
+ * A total below the maximum request size, @max_kib, counts as about that much.
  */
 int drbd_resync_early_tick(u32 answered, u32 elapsed, u32 hz, u32 rate,
 			   u32 max_kib)
@@ -170,6 +170,7 @@ int drbd_resync_early_tick(u32 answered, u32 elapsed, u32 hz, u32 rate,
 
 	if (!kib)
 		return -EAGAIN;
+	/* Less than half of the rate's share, in less than half of the tick */
 	if (kib < rate / TICKS_PER_SECOND / 2 && elapsed < tick / 2)
 		return 0;
 	cost = kib * max(1U, max_kib / kib);
@@ -281,7 +282,10 @@ static u32 resync_request_units(const struct drbd_resync_scan *scan, u64 bit,
 	return DIV_ROUND_UP((u32)(from - bit), k);
 }
 
-/* Find the next request and advance the cursor; false if the tick is over. */
+/*
+ * Find the next request and advance the cursor; false if the tick is over.
+ * If @throttled by application I/O, the cursor only skips what is in sync.
+ */
 bool drbd_resync_next_range(struct drbd_resync_scan *scan,
 			    struct drbd_resync_tick *tick, bool throttled,
 			    struct drbd_resync_range *range)
@@ -350,7 +354,7 @@ static u32 resync_find_minor(const struct drbd_order_device *devices, u32 nr,
 {
 	const struct drbd_order_device *device;
 
-	if (minor == DRBD_NO_MINOR || !nr)
+	if (minor == DRBD_RESYNC_AFTER_NONE || !nr)
 		return nr;
 	device = bsearch(&minor, devices, nr, sizeof(*devices),
 			 resync_cmp_minor);
@@ -363,7 +367,7 @@ int drbd_resync_after_check(const struct drbd_order_device *devices, u32 nr,
 {
 	u32 steps, at;
 
-	if (after < DRBD_NO_MINOR)
+	if (after < DRBD_RESYNC_AFTER_NONE)
 		return -EINVAL;
 	/* More steps than devices means a cycle among the others. */
 	for (steps = 0; steps <= nr; steps++) {
@@ -427,11 +431,11 @@ static void resync_note_unblocked(struct drbd_order_device *devices, u32 nr,
 	}
 }
 
-/* Set or clear the pause @reason of @device; returns the flags changed. */
-static u32 resync_set_pause(struct drbd_order_device *device, u8 reason,
-			    bool set)
+/* Set or clear the pause @reason of @device; returns true if that is new. */
+static bool resync_set_pause(struct drbd_order_device *device, u8 reason,
+			     bool set)
 {
-	u32 changed = 0;
+	bool changed = false;
 	u32 i;
 
 	for (i = 0; i < device->nr_peers; i++) {
@@ -444,7 +448,7 @@ static u32 resync_set_pause(struct drbd_order_device *device, u8 reason,
 			continue;
 		peer->pause ^= reason;
 		device->changed = true;
-		changed++;
+		changed = true;
 	}
 	return changed;
 }
@@ -452,17 +456,16 @@ static u32 resync_set_pause(struct drbd_order_device *device, u8 reason,
 /*
  * With @set, set DRBD_PAUSE_DEPENDENCY where needed: after a resync started or
  * paused, or the configuration changed. Otherwise clear it where possible:
- * after one ended or resumed, or a device was removed. Returns the number of
- * flags changed.
+ * after one ended or resumed, or a device was removed.
  */
-u32 drbd_resync_after_apply(struct drbd_order_device *devices, u32 nr,
-			    bool set)
+void drbd_resync_after_apply(struct drbd_order_device *devices, u32 nr,
+			     bool set)
 {
-	u32 changed = 0;
-	u32 before, i;
+	bool changed;
+	u32 i;
 
 	do {
-		before = changed;
+		changed = false;
 		for (i = 0; i < nr; i++) {
 			bool may_run = drbd_resync_may_run(devices, nr, i);
 
@@ -470,13 +473,12 @@ u32 drbd_resync_after_apply(struct drbd_order_device *devices, u32 nr,
 				resync_note_unblocked(devices, nr, i);
 			if (may_run == set)
 				continue;
-			changed += resync_set_pause(&devices[i],
+			changed |= resync_set_pause(&devices[i],
 						    DRBD_PAUSE_DEPENDENCY, set);
 		}
-	} while (changed != before);
+	} while (changed);
 	for (i = 0; i < nr; i++)
 		devices[i].unblocked = false;
-	return changed;
 }
 
 /*
@@ -490,7 +492,10 @@ static bool resync_paused_by_flags(const struct drbd_order_device *device,
 	       (peer->repl == DRBD_R_PAUSED_SYNC_S && !device->inconsistent);
 }
 
-/* Will it be resyncing once the state reflects the flags? */
+/*
+ * Does @device count against the limit? A resume and DRBD_PAUSE_PARALLEL take
+ * effect with the flags, any other pause only once the state shows it.
+ */
 static bool resync_counts_as_running(const struct drbd_order_device *device)
 {
 	u32 i;
@@ -584,38 +589,34 @@ static u32 resync_next_waiting(const struct drbd_order_device *devices, u32 nr)
 /*
  * Enforce the @limit on parallel resyncs (0 for none) after it was changed, or
  * after a resync or verify ended or paused. Only devices that can actually run
- * are resumed; a verify cannot be paused. Returns the number of flags changed.
+ * are resumed; a verify cannot be paused.
  */
-u32 drbd_resync_parallel(struct drbd_order_device *devices, u32 nr, u32 limit)
+void drbd_resync_parallel(struct drbd_order_device *devices, u32 nr, u32 limit)
 {
 	u32 taken = resync_count_running(devices, nr);
-	u32 changed = 0;
 	u32 i;
 
 	for (i = 0; i < nr && limit && taken > limit; i++) {
 		if (!resync_counts_as_running(&devices[i]) ||
 		    device_has_repl(&devices[i], drbd_repl_is_verify))
 			continue;
-		changed += resync_set_pause(&devices[i], DRBD_PAUSE_PARALLEL,
-					    true);
+		resync_set_pause(&devices[i], DRBD_PAUSE_PARALLEL, true);
 		taken--;
 	}
 	for (i = 0; i < nr; i++)
 		if (!limit || resync_counts_as_running(&devices[i]) ||
 		    !device_has_repl(&devices[i], drbd_repl_is_sync))
-			changed += resync_set_pause(&devices[i],
-						    DRBD_PAUSE_PARALLEL, false);
+			resync_set_pause(&devices[i], DRBD_PAUSE_PARALLEL,
+					 false);
 	while (limit && taken < limit &&
 	       (i = resync_next_waiting(devices, nr)) < nr) {
-		changed += resync_set_pause(&devices[i], DRBD_PAUSE_PARALLEL,
-					    false);
+		resync_set_pause(&devices[i], DRBD_PAUSE_PARALLEL, false);
 		taken++;
 	}
-	return changed;
 }
 
 /*
- * Progress of a resync or online verify: marks, speed and time to finish
+ * Progress of a resync or online verify
  *
  * A ring of marks covers roughly the last 20 seconds. User space and the resync
  * throttle compare against an old and a recent mark, which is more current than
@@ -624,8 +625,8 @@ u32 drbd_resync_parallel(struct drbd_order_device *devices, u32 nr, u32 limit)
  */
 
 /* Above any real device; keeps the products below within 64 bits. */
-#define MAX_ETA_BLOCKS	BIT_ULL(40)
-#define MAX_ETA_SECONDS	(12ULL * 24 * 3600)
+#define MAX_BLOCKS	BIT_ULL(40)
+#define MAX_SECONDS	BIT_ULL(23)
 
 #define BAR_CELLS	20
 
@@ -647,13 +648,12 @@ static u64 sub_or_zero(u64 now, u64 then)
 
 static s32 progress_seconds(u64 ms)
 {
-	return clamp(div_u64(ms, 1000), 1ULL, MAX_ETA_SECONDS);
+	return clamp(div_u64(ms, 1000), 1ULL, MAX_SECONDS);
 }
 
 static s64 progress_blocks_done(u64 before, u64 after)
 {
-	return (s64)min(before, MAX_ETA_BLOCKS) -
-	       (s64)min(after, MAX_ETA_BLOCKS);
+	return (s64)min(before, MAX_BLOCKS) - (s64)min(after, MAX_BLOCKS);
 }
 
 /* Multiply, as left-shifting a negative number is undefined. */
@@ -737,7 +737,7 @@ void drbd_progress_report(const struct drbd_progress *p, u64 left, u64 now,
 	memset(report, 0, sizeof(*report));
 	if (!left)
 		return;
-	report->total = to_sectors(min(p->total, MAX_ETA_BLOCKS), shift);
+	report->total = to_sectors(min(p->total, MAX_BLOCKS), shift);
 	report->dt_start = sub_or_zero(now, p->start);
 	report->paused = paused_until(p, now);
 	report->dt0 = sub_or_zero(now, old_mark(p)->time);
@@ -751,7 +751,7 @@ void drbd_progress_report(const struct drbd_progress *p, u64 left, u64 now,
 /* Rounds down: 1000 only if nothing is left. */
 unsigned int drbd_progress_permille(const struct drbd_progress *p, u64 left)
 {
-	u64 total = min(p->total, MAX_ETA_BLOCKS);
+	u64 total = min(p->total, MAX_BLOCKS);
 
 	if (!left)
 		return 1000;
@@ -766,7 +766,7 @@ static s64 progress_rate(s64 blocks, u64 ms, unsigned int shift)
 	return div_s64(blocks * (1LL << (shift - 10)), progress_seconds(ms));
 }
 
-/* Recent speed in KiB/s; negative if the resync is losing ground */
+/* KiB/s since old_mark(); negative if the resync is losing ground */
 s64 drbd_progress_speed(const struct drbd_progress *p, u64 left, u64 now,
 			unsigned int shift)
 {
@@ -787,7 +787,7 @@ s64 drbd_progress_average(const struct drbd_progress *p, u64 left, u64 now,
 			     shift);
 }
 
-/* Seconds to finish at the recent speed, or DRBD_PROGRESS_NEVER */
+/* Seconds to finish at drbd_progress_speed(), or DRBD_PROGRESS_NEVER */
 u64 drbd_progress_eta(const struct drbd_progress *p, u64 left, u64 now)
 {
 	const struct drbd_progress_mark *mark = old_mark(p);
@@ -797,7 +797,7 @@ u64 drbd_progress_eta(const struct drbd_progress *p, u64 left, u64 now)
 		return 0;
 	if (done <= 0)
 		return DRBD_PROGRESS_NEVER;
-	return div64_u64(min(left, MAX_ETA_BLOCKS) *
+	return div64_u64(min(left, MAX_BLOCKS) *
 			 progress_seconds(sub_or_zero(now, mark->time)), done);
 }
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Rate control, request selection, ordering and progress of resyncs
+ * Rules for the scheduling and the pace of resyncs
  */
 #ifndef DRBD_RATE_RULES_H
 #define DRBD_RATE_RULES_H
@@ -91,9 +91,6 @@ bool drbd_resync_next_range(struct drbd_resync_scan *scan,
 #define DRBD_PAUSE_OTHER	8	/* resync on another connection */
 #define DRBD_PAUSE_PARALLEL	16	/* limit on parallel resyncs */
 
-/* Option resync-after: no dependency */
-#define DRBD_NO_MINOR		(-1)
-
 /* A peer device; @pause is a mask of DRBD_PAUSE_* reasons. */
 struct drbd_order_peer {
 	enum drbd_repl repl;
@@ -104,7 +101,7 @@ struct drbd_order_peer {
 /* A device in the table, which is sorted by @minor */
 struct drbd_order_device {
 	s32 minor;
-	s32 after; /* option resync-after, a minor number or DRBD_NO_MINOR */
+	s32 after; /* option resync-after, a minor number or -1 */
 	bool has_disk;			/* it has a local disk */
 	bool inconsistent;		/* that disk is Inconsistent */
 	unsigned long resource; /* any number that identifies its resource */
@@ -118,12 +115,12 @@ int drbd_resync_after_check(const struct drbd_order_device *devices, u32 nr,
 			    s32 minor, s32 after);
 bool drbd_resync_may_run(const struct drbd_order_device *devices, u32 nr,
 			 u32 device);
-u32 drbd_resync_after_apply(struct drbd_order_device *devices, u32 nr,
-			    bool set);
+void drbd_resync_after_apply(struct drbd_order_device *devices, u32 nr,
+			     bool set);
 
 bool drbd_resync_admit(const struct drbd_order_device *devices, u32 nr,
 		       u32 device, u32 limit);
-u32 drbd_resync_parallel(struct drbd_order_device *devices, u32 nr, u32 limit);
+void drbd_resync_parallel(struct drbd_order_device *devices, u32 nr, u32 limit);
 
 /*
  * Progress: blocks are bitmap blocks of 1 << shift bytes, and times are

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Resync: the per-peer-device work item, state effects and packet dispatch
+ * Resync of a peer device: code common to source and target
  *
- * State changes must not sleep and the receiver must not stall, so they only
- * set bits in &drbd_resync.todo. One work item per peer device does the rest,
- * and only after the peer has been told of the state that the work belongs to.
+ * State changes must not sleep and the receiver must not stall, so they set
+ * bits in &drbd_resync.todo. One work item per peer device carries those tasks
+ * out, after the peer has been told of the state that they belong to.
  */
 
 #include <linux/ktime.h>
@@ -246,7 +246,8 @@ static void drbd_resync_work(struct work_struct *work)
 		container_of(work, struct drbd_peer_device, resync.work.work);
 	struct drbd_states *st = &pd->dev->res->st;
 	struct drbd_resync *r = &pd->resync;
-	bool target, due, news;
+	bool target, due;
+	bool news;
 	u32 todo;
 
 	spin_lock_irq(&st->lock);
@@ -352,7 +353,7 @@ static void drbd_resync_stop(struct drbd_peer_device *pd)
 	r->start_direct = false;
 	r->helper_done = false;
 	r->helper_busy = false;
-	r->remember = false;
+	r->end_seen = false;
 	r->was_source = false;
 	r->copied_old_data = false;
 	r->again = 0;
@@ -494,7 +495,7 @@ static void drbd_resync_resumed(struct drbd_peer_device *pd)
 	r->stop = false;
 	r->tick_due = jiffies;
 	drbd_progress_resume(&r->progress, bits, drbd_resync_now_ms());
-	/* A full resync pauses the other sources without starting them. */
+	/* A full resync pauses other sources without drbd_resync_begin(). */
 	if (drbd_pd_state(pd)->new.repl == DRBD_R_SYNC_TARGET)
 		drbd_resync_stop_being_source(pd);
 }
@@ -542,7 +543,8 @@ static void drbd_resync_effect_atomic(struct drbd_peer_device *pd,
 	switch (e->kind) {
 	case DRBD_DO_CLEAR_SYNC_MARKS:
 		drbd_resync_inherit_owed(pd);
-		r->remember = false;
+		r->end_seen = false;
+		/* A detach may have cut the last bitmap short. */
 		r->rx_open = false;
 		r->rx_done = false;
 		r->exchanged = drbd_pd_repl(pd) == DRBD_R_WF_BITMAP_S;
@@ -846,14 +848,11 @@ int drbd_resync_control(struct drbd_connection *conn, u32 number, int volume,
 	guard(spinlock_irqsave)(&conn->res->st.lock);
 	pd = volume == DRBD_NO_VOLUME ? NULL :
 					xa_load(&conn->peer_devices, volume);
-	switch (number) {
-	case DRBD_P_FLUSH_FORWARD:
+	if (number == DRBD_P_FLUSH_FORWARD)
 		return drbd_got_flush_forward(conn, &body->flush);
-	case DRBD_P_PEERS_IN_SYNC:
+	if (number == DRBD_P_PEERS_IN_SYNC)
 		return drbd_got_peers_in_sync(conn, volume, &body->in_sync);
-	default:
-		if (!pd)
-			return -EOPNOTSUPP;
-		return drbd_resync_dispatch_ack(pd, number, &body->block);
-	}
+	if (!pd)
+		return -EOPNOTSUPP;
+	return drbd_resync_dispatch_ack(pd, number, &body->block);
 }

@@ -20,10 +20,9 @@ struct drbd_uuid_env;
 /*
  * Resync of a volume with a peer
  *
- * Everything that may sleep runs in a per-peer-device work item, "the resync
- * work": sending the bitmap, starting, and, as target, requesting blocks and
- * finishing. The target requests a batch of blocks in each controller interval,
- * called a tick. The work is only queued while the connection is up.
+ * The steps of a resync that may sleep and concern no single request run in a
+ * per-peer-device work item, "the resync work". It is only queued while the
+ * connection is up.
  */
 
 /* Pending tasks of the resync work, in &drbd_resync.todo */
@@ -35,7 +34,7 @@ struct drbd_uuid_env;
 #define DRBD_RESYNC_VERIFIED	 BIT(5)	/* report the verify result */
 #define DRBD_RESYNC_COMPARE	 BIT(6)	/* see drbd_state_compared_peers() */
 #define DRBD_RESYNC_OBSOLETE	 BIT(7)	/* see drbd_uuid_obsolete() */
-#define DRBD_RESYNC_SEND_UUIDS	 BIT(8)	/* where the receiver must not */
+#define DRBD_RESYNC_SEND_UUIDS	 BIT(8)	/* on behalf of the receiver */
 
 /* resync.c */
 int drbd_resync_module_init(void);
@@ -130,11 +129,11 @@ void drbd_resync_poll_84(struct drbd_peer_device *pd);
  * @r: request state; resync only
  * @pd: peer device; pinned while it has requests
  * @entry: entry in a list of &struct drbd_resync
- * @parked: entry in &drbd_resource.parked while waiting for a dagtag, or in
- *   &drbd_resync.delayed while throttled; else empty
+ * @parked: entry in &drbd_resync.delayed while throttled, or empty
+ *   (or in &drbd_resource.parked while waiting for a dagtag)
  * @parked_until: when to give up waiting for the dagtag, in jiffies
- * @starved: entry in &drbd_resync.starved while waiting for max-buffers, or in
- *   another list of &drbd_resync while waiting to be written
+ * @starved: entry in &drbd_resync.starved while waiting for max-buffers
+ *   (or in another list of &drbd_resync while waiting to be written)
  * @pages: its share of &drbd_resync.pages
  * @unwritten: its share of &drbd_resync.unwritten
  * @iv: its interval, which also holds the sectors and the block_id
@@ -156,13 +155,14 @@ void drbd_resync_poll_84(struct drbd_peer_device *pd);
  * @equal: source: @digest matches our data
  * @result: verify: the result to send
  * @refs: references held by the list, @job, @work and the disk
- * @pins: keep the memory only: one for all of @refs, and one while @work runs
+ * @pins: references to the memory alone: one for all of @refs together, and
+ *   one while @work runs
  * @in_flight: our own request, counted in &drbd_resync.in_flight
  * @pending: counted in &drbd_resync.pending
- * @finished: target, verify: stays on its list until earlier requests finish
+ * @finished: done, but stays on its list until earlier requests finish
  * @compares: verify: this node is VerifyS, and compares the digests
  * @failed: the read of drbd_rs_read() failed
- * @stale: belongs to a verify that has ended
+ * @stale: verify: its result does not count for the current run
  *
  * Protected by the state lock.
  */
@@ -235,6 +235,7 @@ bool drbd_rs_submit(struct drbd_rs *rs, blk_opf_t opf, bio_end_io_t *done);
 bool drbd_rs_throttled(struct drbd_peer_device *pd);
 bool drbd_rs_check_throttle(struct drbd_peer_device *pd);
 bool drbd_rs_extent_in_al(struct drbd_rs *rs);
+bool drbd_rs_writes_at_rest(struct drbd_rs *rs);
 struct drbd_wire_block drbd_rs_wire_block(const struct drbd_rs *rs);
 void drbd_rs_want_dagtag(struct drbd_rs *rs, const struct drbd_wire_block *b);
 void drbd_rs_disk_error(struct drbd_device *dev);

@@ -32,13 +32,13 @@ void drbd_sync_uuid_create(struct drbd_peer_device *pd)
 	/* After an initial invalidate, there is no generation to pass on. */
 	if (drbd_uuid_unset(READ_ONCE(dev->uuids.current_uuid)))
 		drbd_volume_new_uuid(dev, true);
-	/* P_UUIDS with a new current UUID has to reach the target first. */
+	/* Wait until a new current UUID has been sent; it must come first. */
 	guard(mutex)(&dev->generation);
 	scoped_guard(spinlock_irq, &dev->res->st.lock) {
 		drbd_uuid_start_source_84(&dev->uuids, pd->conn->node_id,
 					  dev->res->dagtag.now,
 					  get_random_u64());
-		/* The state change sets this too, but is written out later. */
+		/* The packet may leave before the state change stores this. */
 		dev->uuids.slots[pd->conn->node_id].flags |=
 			DRBD_MDF_PEER_OUTDATED;
 		dev->md_dirty = true;
@@ -211,7 +211,7 @@ int drbd_resync_reported_84(struct drbd_peer_device *pd)
 	    pd->state.disk < DRBD_D_INCONSISTENT ||
 	    !drbd_repl_is_source(drbd_peer_repl(pd)))
 		return 0;
-	/* The last acks are on the other stream. */
+	/* The last acks are on the control stream; wait for them. */
 	if (!drbd_ping_peer(pd->conn))
 		return -EINTR;
 	wait_event_timeout(st->wait, !READ_ONCE(r->requests),

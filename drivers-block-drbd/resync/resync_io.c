@@ -71,8 +71,8 @@ static void drbd_rs_work_fn(struct work_struct *work)
 	struct drbd_rs *rs = container_of(work, struct drbd_rs, work);
 
 	/*
-	 * If the disk hangs, @rs ends early. Keep its memory, or the next work
-	 * item at that address would wait for this one to return.
+	 * @rs may end while @run is blocked on a hung disk. Keep its memory, or
+	 * the next work item at that address would wait for this one to return.
 	 */
 	refcount_inc(&rs->pins);
 	rs->run(rs);
@@ -301,7 +301,7 @@ static void drbd_rs_send_ack(struct drbd_connection *conn,
 
 	if (!cancel)
 		rv = drbd_rs_send_block(rs, rs->number, drbd_next_seq(rs->pd));
-	/* Without P_RS_CANCEL, only a reconnect ends the peer's wait. */
+	/* If the peer lacks this packet, only a reconnect ends its wait. */
 	if (rv == -EOPNOTSUPP)
 		drbd_conn_lost(conn, DRBD_C_PROTOCOL_ERROR);
 	spin_lock_irq(&conn->res->st.lock);
@@ -427,12 +427,32 @@ bool drbd_rs_check_throttle(struct drbd_peer_device *pd)
 	return drbd_rs_throttled(pd);
 }
 
-/* Older peers lock 128 MiB resync extents against the activity log. */
+/*
+ * Is the activity log active in the 128 MiB around @rs? Peers without
+ * DRBD_FF_RESYNC_DAGTAG keep resync and writes apart in extents of that size.
+ */
 bool drbd_rs_extent_in_al(struct drbd_rs *rs)
 {
 	u64 sector = round_down(rs->iv.first, (u64)SZ_128M >> SECTOR_SHIFT);
 
 	return drbd_actlog_in_use(rs->pd->dev, sector, SZ_128M);
+}
+
+/*
+ * Is this a suspended Primary with no write on its way to the peer of @rs? Its
+ * writes keep their activity log extents until I/O resumes, which may take this
+ * very resync. But they can neither block that peer nor reach it too late.
+ */
+bool drbd_rs_writes_at_rest(struct drbd_rs *rs)
+{
+	struct drbd_device *dev = rs->pd->dev;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	return dev->res->st.s.old.role == DRBD_ROLE_PRIMARY &&
+	       drbd_req_suspended(dev) &&
+	       !drbd_log_oldest_unconfirmed(rs->pd->conn, false) &&
+	       !drbd_rs_writers(rs);
 }
 
 /* The body of a packet that describes @rs and the dagtag it depends on */
@@ -538,7 +558,8 @@ u64 drbd_rs_writers(struct drbd_rs *rs)
 /*
  * Determine the dagtag that the peer must have reached before it answers @rs.
  * Call after inserting the interval, so that later writes conflict with it.
- * Returns false if there is none because two Primaries are writing.
+ * Returns false if two Primaries other than the peer have written, as a request
+ * can only name one.
  */
 bool drbd_rs_take_dagtag(struct drbd_rs *rs)
 {
@@ -576,7 +597,10 @@ bool drbd_rs_take_dagtag(struct drbd_rs *rs)
 		    sc->old.peer_role != DRBD_ROLE_PRIMARY ||
 		    !conn->in.dagtag.fresh || !conn->in.dagtag.last)
 			continue;
-		if (rs->dagtag)
+		/* The peer need not wait for its own writes. */
+		if (rs->dagtag && c == source)
+			continue;
+		if (rs->dagtag && rs->dagtag_node != rs->pd->conn->node_id)
 			return false;
 		rs->dagtag_node = sc->node_id;
 		rs->dagtag = conn->in.dagtag.last;

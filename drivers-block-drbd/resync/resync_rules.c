@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * State machines of a resync: its start, its requests and its end
+ * Rules for the course of a resync
  *
  * A source with a Primary neighbor gets writes that its target does not, and is
  * called unstable. A resync from only such sources reduces the work for the
@@ -20,7 +20,7 @@
 /*
  * Must an unexpected bitmap be refused? A Primary must not lose the data that
  * it exposes, an UpToDate disk must not become the target of an Outdated one,
- * and a verify or resync that the peer is out of step with cannot be restarted.
+ * and a running verify or resync as target cannot be restarted.
  * No packet can tell the peer, which would wait forever, so the caller
  * disconnects and lets the next handshake decide.
  */
@@ -62,13 +62,18 @@ bool drbd_resync_both_are_source(enum drbd_repl repl, u8 told)
  * State machine of a resync request, on the sync target and the sync source
  *
  * A bit may only be cleared when both copies are known to be equal, and a
- * failure may only leave too many bits set. So the target sets the bits for all
- * other peers before it writes, clears the source's bit when the data is on
- * disk, and the source clears its bit on the ack. An interruption leaves the
- * bit set on at least one side, and the next bitmap exchange merges them.
+ * failure may only leave too many bits set. So the target sets the bits in all
+ * slots before it writes, and clears those for the source when the write has
+ * completed. The source clears its bits for the target on the ack. An
+ * interruption leaves them set on at least one side, and the next bitmap
+ * exchange merges both.
  *
- * Each request gets at most one reply. A disk error fails it. One that cannot
- * be served now is cancelled; the next bitmap pass finds its bits again.
+ * Each request gets at most one reply. A failed read on the source or write on
+ * the target fails it. One that cannot be served now is cancelled; the next
+ * bitmap pass finds its bits again.
+ *
+ * The source must not set DRBD_INTERVAL_BACKING_COMPLETED for its read. Then
+ * the interval blocks writes of peers too, until DRBD_RS_RELEASE.
  *
  * The target's ack can arrive before the source's send call has returned, so
  * the request on the source ends with whichever comes last.
@@ -95,7 +100,7 @@ static int rs_target_got_reply(struct drbd_rs_request *req,
 
 	switch (event) {
 	case DRBD_RS_GOT_SAME:
-		/* A newer write, announced on the other stream, overtook it. */
+		/* P_OUT_OF_SYNC on the data stream overtook this reply. */
 		if (req->overwritten)
 			return rs_req_finish(req,
 					     actions | DRBD_RS_UNSUCCESSFUL);
@@ -165,14 +170,17 @@ int drbd_rs_target_event(struct drbd_rs_request *req, enum drbd_rs_event event,
 		return rs_req_set_state(req, DRBD_RS_WAITING, DRBD_RS_LOCK);
 	}
 	if (event == DRBD_RS_FREE && req->state == DRBD_RS_WAITING) {
-		/* Without a dagtag, the source may lack a recent write. */
+		/*
+		 * An active extent may have a write that has not reached the
+		 * source yet. Only a dagtag would make the source wait for it.
+		 */
 		if (!target->dagtags && target->al_active)
 			return rs_req_finish(req, DRBD_RS_UNSUCCESSFUL);
 		return rs_req_set_state(req, DRBD_RS_SENT, DRBD_RS_SEND);
 	}
 	if (event == DRBD_RS_FREE && req->state == DRBD_RS_RECEIVED)
 		return rs_req_set_state(req, DRBD_RS_WRITING, DRBD_RS_WRITE);
-	/* Even if overwritten: the source holds back writes until our ack. */
+	/* Ignore @overwritten: the source blocks writes here until the ack. */
 	if (event == DRBD_RS_WRITE_OK && req->state == DRBD_RS_WRITING)
 		return rs_req_finish(req, DRBD_RS_CLEAR | DRBD_RS_SEND_ACK |
 				     DRBD_RS_PROGRESS);
@@ -253,7 +261,10 @@ static int rs_source_read_done(struct drbd_rs_request *req, bool ok,
 	if (source->peer_disk < DRBD_D_INCONSISTENT)
 		return rs_req_finish(req,
 				     source->dagtags ? DRBD_RS_SEND_CANCEL : 0);
-	/* DRBD 9 peers without dagtags could deadlock on the activity log. */
+	/*
+	 * A DRBD 9 target without dagtags locks 128 MiB against writes while it
+	 * waits for the reply, and can deadlock with writes that we have begun.
+	 */
 	if (source->protocol >= DRBD_PROTO_9_MIN && !source->dagtags &&
 	    source->al_active)
 		return rs_req_finish(req, DRBD_RS_SEND_CANCEL);
@@ -335,7 +346,7 @@ int drbd_rs_source_event(struct drbd_rs_request *req, enum drbd_rs_event event,
  * request is unanswered, and must be closed when none will follow.
  */
 
-/* 128 MiB in sectors */
+/* A range ends at a multiple of 128 MiB, or of a larger granularity. */
 #define MERGE_ALIGN	262144ULL
 
 static bool discard_merge_aligned(u64 sector, u64 granularity)
@@ -355,8 +366,8 @@ static bool discard_merge_aligned(u64 sector, u64 granularity)
  * @last: no request follows: end of a pass, pause, abort or disconnect
  * @granularity: discard granularity of the backing device in sectors
  *
- * A walk ends with the first unanswered request. Those that are still
- * unsubmitted then stay for the next one.
+ * The caller stops after the first unanswered request. A range that is still
+ * open then is submitted by a later walk.
  *
  * Return: what to do.
  */
@@ -390,12 +401,13 @@ drbd_resync_merge_discard(struct drbd_discard_merge *merge, u64 sector,
  * writes that are not replicated to it, by cancelled requests, and by reports
  * from third nodes. So it makes further passes until nothing is left. Without
  * replication this may never converge, so replication is enabled when a pass
- * fails to halve the remainder.
+ * fails to halve the remainder, and at the latest before the resync ends.
  *
  * Even then, P_OUT_OF_SYNC for earlier writes may still be in flight, possibly
- * via another node, and a short resync could finish before they arrive. So each
- * Primary is asked to flush, and a pass only ends once all nodes that could
- * report one of its writes have acked.
+ * via another node, and a short resync could finish before they arrive. So the
+ * target sends P_FLUSH_REQUESTS to each Primary. A pass only ends once all
+ * nodes that could report one of its writes have sent P_FLUSH_REQUESTS_ACK,
+ * which follows those reports.
  */
 
 /*
@@ -414,7 +426,7 @@ enum drbd_resync_pass_end drbd_resync_pass_end(bool replicated, u64 failed,
 void drbd_flush_ack(struct drbd_flush *flush, u64 sequence, int primary,
 		    int sender)
 {
-	/* @primary comes from the network. */
+	/* A later round, begun for another volume, counts for this one too. */
 	if (sequence < flush->sequence || primary < 0 || primary >= DRBD_NODES)
 		return;
 	flush->pending[primary] &= ~drbd_node_mask(sender);
@@ -445,6 +457,10 @@ static void resync_finish_target(const struct drbd_resync_finish_input *in,
 	result->disk = in->source_lags ? DRBD_D_OUTDATED : in->peer_disk;
 	if (in->source_crashed)
 		result->flags |= DRBD_FINISH_INHERIT;
+	/*
+	 * Like the source, it has yet to pass on that Primary's last writes.
+	 * With two UpToDate disks, the state change would clear the flag again.
+	 */
 	if (in->peer_disk < DRBD_D_UP_TO_DATE && in->source_crashed)
 		result->flags |= DRBD_FINISH_CRASHED;
 	if (result->disk == DRBD_D_UP_TO_DATE)
@@ -454,9 +470,9 @@ static void resync_finish_target(const struct drbd_resync_finish_input *in,
 }
 
 /*
- * Does the target have this node's current UUID? Only a Primary rotates UUIDs,
- * and if that is this node, it told the target. An 8.4 source always clears the
- * bitmap UUID.
+ * Is the target known to have this node's current UUID? A Primary has sent it
+ * each new one. A Secondary may have got another from its Primary meanwhile,
+ * and waits for the target's UUIDs, but an 8.4 target sends none.
  */
 static bool resync_target_has_uuid(const struct drbd_resync_finish_input *in)
 {
@@ -464,7 +480,10 @@ static bool resync_target_has_uuid(const struct drbd_resync_finish_input *in)
 	       (in->primary && in->peer_disk == DRBD_D_UP_TO_DATE);
 }
 
-/* State after a resync; call once the peer has answered a ping. */
+/*
+ * State after a resync. Call once the peer has answered a ping: it has then
+ * processed the acks sent so far, and its own have arrived.
+ */
 void drbd_resync_finish(const struct drbd_resync_finish_input *in,
 			struct drbd_resync_result *result)
 {
@@ -532,7 +551,9 @@ enum drbd_target_report drbd_resync_target_reported(enum drbd_repl repl,
  *
  * Several nodes may have out-of-sync bits for a node that was away. It resyncs
  * from one of them, and the others would later resync the same blocks again. So
- * a node that knows blocks to be equal on several nodes tells all of them.
+ * a node that knows blocks to be equal on several nodes tells all of them. The
+ * target begins. Its source, and each receiver that has cleared bits, then
+ * announces the range in turn, from its own bitmap.
  *
  * The claim must still be true when it is received. While it checks and sends,
  * the caller holds an interval over the range, the marker. That blocks new
@@ -541,8 +562,9 @@ enum drbd_target_report drbd_resync_target_reported(enum drbd_repl repl,
  * use are never announced. Announcing nothing is always safe.
  *
  * Clear bits imply equal data only within one generation: a node that is behind
- * has no bits for what it missed. The other nodes do have them, and ignore its
- * announcements for those blocks.
+ * has no bits for what it missed. So a receiver ignores a range in which it has
+ * bits for the sender. A third node thus ignores the target, and clears its
+ * bits for it when the source, for which it has none, announces the range.
  */
 
 static u64 in_sync_step(u64 sector)
@@ -617,10 +639,11 @@ bool drbd_in_sync_split(u64 *sector, u64 *sectors, u64 capacity,
 }
 
 /*
- * A peer is not told what a sync target receives from a third node. If that
- * node was behind, the target may be too, without this node having bits for it.
- * Its disk state is then worse than the local one. If it is better, the peer
- * may have got writes that this node has never heard of.
+ * Do clear bits for a peer with @disk mean equal data? Not if that is below
+ * both Consistent and our @own: an outdated third node may have overwritten it
+ * in a resync, which sets no bits here. Nor if it is better than @own, as it
+ * may have writes that this node has never heard of. During a resync with us,
+ * the bitmaps were exchanged.
  */
 static bool may_be_in_sync(enum drbd_repl repl, enum drbd_disk disk,
 			   enum drbd_disk own)
@@ -632,10 +655,10 @@ static bool may_be_in_sync(enum drbd_repl repl, enum drbd_disk disk,
 
 /*
  * Mask of the nodes that have the same data in the range, 0 to announce
- * nothing. @peers is indexed by node id, with non-peers Off; @node is the one
- * that was resynced. Other generations are excluded, except for @node and the
- * other sync targets of an UpToDate local @disk, whose bitmap is complete after
- * the bitmap exchange.
+ * nothing. @peers is indexed by node id, with non-peers Off. @node is the sync
+ * source that supplied the range, or the peer whose announcement is passed on.
+ * Other generations are excluded, except for @node and the sync targets of an
+ * UpToDate local @disk, whose bitmap is complete after the bitmap exchange.
  *
  * The caller holds the marker interval until it has sent the mask to each
  * connected node in it.
@@ -663,13 +686,12 @@ u64 drbd_in_sync_nodes(enum drbd_disk disk,
 /*
  * Online verify: position, results and reporting
  *
- * Verify compares digests while applications write. It must not delay them, so
+ * Verify compares digests while applications write. So as not to delay them,
  * blocks that overlap a write are skipped. Differences are marked in the bitmap
  * and repaired by a later resync.
  *
- * Each block gets exactly one result on each side, even if it is cancelled. The
- * number of blocks without a result tells both when the verify is finished and
- * where to resume after an interruption.
+ * Results are accounted in the order of the blocks. So the last one tells both
+ * when the verify is finished and where to resume after an interruption.
  *
  * Adjacent results are merged, so that a damaged area does not flood the log.
  */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * State machines of a resync. The caller serializes access to all structures.
+ * Rules for the course of a resync. The caller serializes all access.
  */
 #ifndef DRBD_RESYNC_RULES_H
 #define DRBD_RESYNC_RULES_H
@@ -65,7 +65,8 @@ enum drbd_rs_event {
 	DRBD_RS_START,		/* target: it was registered */
 	/* the conflict, dagtag or delay that it waited for is resolved */
 	DRBD_RS_FREE,
-	DRBD_RS_READ_OK,	/* it was read */
+	/* it was read; target: also if that failed, it then sends no digest */
+	DRBD_RS_READ_OK,
 	DRBD_RS_READ_FAILED,	/* source: reading failed */
 	DRBD_RS_GOT_DATA,	/* target: P_RS_DATA_REPLY */
 	/* target: P_RS_DEALLOCATED or P_RS_DEALLOCATED_ID */
@@ -80,7 +81,7 @@ enum drbd_rs_event {
 	DRBD_RS_SEND_DONE,	/* source: the send call has returned */
 	/* source: the node of its dagtag disconnected, or the wait timed out */
 	DRBD_RS_DAGTAG_LOST,
-	DRBD_RS_LOST,		/* the connection is lost */
+	DRBD_RS_LOST,		/* the connection is lost, or we give up */
 };
 
 /* A resync request, on either side */
@@ -89,7 +90,7 @@ struct drbd_rs_request {
 	bool sending; /* source: the send call has not returned yet */
 	bool unacked;			/* source: the ack is outstanding */
 	bool lost; /* target: the connection was lost during disk I/O */
-	bool overwritten; /* target: P_RS_IS_IN_SYNC would be stale */
+	bool overwritten; /* target: P_OUT_OF_SYNC came for its range */
 };
 
 /* Context of an event on the sync target */
@@ -172,7 +173,12 @@ enum drbd_resync_pass_end {
 #define DRBD_FINISH_CLEAR_SLOT	BIT(2)	/* source: retire bitmap UUID */
 #define DRBD_FINISH_CRASHED	BIT(3)	/* target: set crashed_primary */
 #define DRBD_FINISH_END_PAUSED	BIT(4)	/* target: end paused resyncs */
-#define DRBD_FINISH_INHERIT	BIT(5)	/* target: source had crashed */
+/*
+ * target: it got a crashed Primary's last writes. Add all nodes but the source
+ * to &drbd_uuid_env.owed, and skip drbd_uuid_obsolete(). Unlike
+ * drbd_uuid_inherits_writes(), this also covers a resync without WFBitMapT.
+ */
+#define DRBD_FINISH_INHERIT	BIT(5)
 
 /* Input of drbd_resync_finish() */
 struct drbd_resync_finish_input {
@@ -189,7 +195,7 @@ struct drbd_resync_finish_input {
 	/* target: bits were set since the last pass, or drbd_flush_pending() */
 	bool flushing;
 	bool primary;		/* source: this node is Primary */
-	bool source_lags;	/* target: see drbd_uuid_peer_lags() */
+	bool source_lags; /* target: drbd_uuid_peer_lags(), or we are weak */
 };
 
 /* State after a resync; @flags is a mask of DRBD_FINISH_*. */
@@ -223,7 +229,7 @@ enum drbd_target_report drbd_resync_target_reported(enum drbd_repl repl,
 						    enum drbd_repl reported,
 						    bool starting);
 
-/* Ranges are announced in steps of one activity log extent. */
+/* Ranges are announced in whole activity log extents, called steps here. */
 #define DRBD_IN_SYNC_STEP_SHIFT	(DRBD_AL_EXTENT_SHIFT - DRBD_SECTOR_SHIFT)
 /* Maximum number of ranges that one resync request can complete */
 #define DRBD_IN_SYNC_RANGES	2

@@ -40,7 +40,8 @@ static struct drbd_rs_source drbd_source_context(struct drbd_rs *rs)
 		.connected = pd->conn->out.up &&
 			     st->s.conn[c].old.cstate == DRBD_C_CONNECTED,
 		.dagtags = dagtags,
-		.al_active = !dagtags && drbd_rs_extent_in_al(rs),
+		.al_active = !dagtags && drbd_rs_extent_in_al(rs) &&
+			     !drbd_rs_writes_at_rest(rs),
 		.wait_dagtag = drbd_rs_dagtag_waits(rs),
 		.digest_equal = rs->equal,
 		.zeroes = rs->zeroes,

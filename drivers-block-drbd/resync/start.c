@@ -1,15 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Bitmap exchange and the start of a resync
+ * When and how a resync starts
  *
  * The source sends its bitmap. The target ORs it into its own and sends back
  * the result, which the source ORs in too, so both end up with the same bits.
- * Each node then starts independently; for a full resync, once it has set all
- * bits.
  *
- * The resync work must not block on a cluster-wide state change, which may need
- * it to make progress. So the start is polled, and the only state kept is
- * whether the helper has run.
+ * Each node starts independently; for a full resync, once it has set all bits.
+ * While a cluster-wide state change is in progress, the start is retried, so
+ * that the resync work can go on with its other tasks.
  */
 
 #include <linux/blkdev.h>
@@ -262,9 +260,9 @@ bool drbd_bitmap_give_up(struct drbd_peer_device *pd)
 }
 
 /*
- * If we and the requesting peer each wait for the other's bitmap, the lower
- * node id becomes the source; a peer with a good disk already is. Returns true
- * if we have become the source.
+ * The peer asks for a resync while we wait for its bitmap. Unless its disk is
+ * better than Outdated, it waits for ours too, and the lower node id becomes
+ * the source. Returns true if that is this node.
  */
 bool drbd_resync_request_yield(struct drbd_peer_device *pd)
 {
@@ -451,7 +449,7 @@ void drbd_abort_weak_resyncs(struct drbd_device *dev, u64 weak)
 	int d;
 
 	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
-	chg.cause = "unstable-source";
+	chg.cause = "weak-source";
 	drbd_volume_uuid_env(dev, &env);
 	nodes = drbd_uuid_weak_sources(&env,
 				       weak | drbd_uuid_reported_weak(&env));
@@ -528,7 +526,7 @@ static bool drbd_resync_start_obsolete(struct drbd_peer_device *pd)
 		!drbd_conn_is_84(pd->conn)) ||
 	       drbd_pd_state(pd)->old.disk < DRBD_D_INCONSISTENT ||
 	       drbd_req_disk(pd->dev) < DRBD_D_INCONSISTENT ||
-	       (!r->start_target && repl == DRBD_R_ESTABLISHED && r->remember);
+	       (!r->start_target && repl == DRBD_R_ESTABLISHED && r->end_seen);
 }
 
 /*
@@ -545,7 +543,11 @@ bool drbd_resync_check_grow_source(struct drbd_peer_device *pd)
 
 	lockdep_assert_held(&pd->dev->res->st.lock);
 
-	/* With two Primaries, each is a source. */
+	/*
+	 * The new area can have two sources, such as two Primaries, and the
+	 * first has made us Inconsistent. If the other resync is instead an
+	 * initial one or brings a newer generation, the UUIDs still differ.
+	 */
 	if (drbd_other_target(pd))
 		disk = DRBD_D_UP_TO_DATE;
 	if (drbd_conn_is_84(pd->conn) ||
@@ -599,7 +601,7 @@ static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 		return;
 	}
 	/* A resync that depends on another device must start paused. */
-	if (READ_ONCE(dev->disk_conf.resync_after) != DRBD_NO_MINOR)
+	if (READ_ONCE(dev->disk_conf.resync_after) != DRBD_RESYNC_AFTER_NONE)
 		drbd_resync_after_update(true);
 	if (source_84)
 		drbd_sync_uuid_create(pd);
@@ -613,7 +615,7 @@ static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 		return;
 	}
 	/*
-	 * The resize has been committed. A Primary that this leaves without
+	 * The device has already grown. A Primary that this leaves without
 	 * enough UpToDate disks loses quorum, as it would as the source.
 	 */
 	if (target && drbd_pd_repl(pd) == DRBD_R_ESTABLISHED &&
@@ -622,7 +624,7 @@ static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 	first = target && !drbd_other_target(pd);
 	unstable = target && !drbd_source_is_stable(pd);
 	crashed = target && pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY;
-	finished = !target && r->remember;
+	finished = !target && r->end_seen;
 	drbd_resync_propose_start(pd, target, admitted);
 	if (source_84) {
 		/* An 8.4 target does not report its new disk state. */
@@ -645,7 +647,7 @@ static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 	}
 	finished = finished && drbd_repl_is_source(drbd_pd_repl(pd));
 	if (finished)
-		r->remember = false;
+		r->end_seen = false;
 	spin_unlock_irq(&st->lock);
 	drbd_md_sync(dev);
 	bits = drbd_volume_out_of_sync(dev, pd->conn->node_id);
@@ -713,7 +715,7 @@ void drbd_resync_start_direct(struct drbd_peer_device *pd, bool target,
 	r->start_target = target;
 	r->start_direct = true;
 	r->start_due = jiffies + msecs_to_jiffies(ms);
-	r->remember = false;
+	r->end_seen = false;
 	r->recheck.served = false;
 	drbd_resync_kick(pd, ms);
 }
@@ -738,7 +740,15 @@ static bool drbd_resync_start_must_wait(struct drbd_peer_device *pd)
 {
 	const struct drbd_resync *r = &pd->resync;
 
-	/* The source may be waiting for a resync that depends on our disk. */
+	/*
+	 * Starting makes our disk Inconsistent, which pauses the resyncs that
+	 * we serve. If we are the source of B, B that of C, and C ours, all
+	 * three would be paused for good. So wait while our source is
+	 * Inconsistent, until its own resync or the connection ends. The
+	 * resyncs of one resize form no such cycle, but one that a handshake
+	 * has started can close it: finish serving that first, unless it is
+	 * paused anyway or our source has already started.
+	 */
 	if (r->start_target && drbd_req_disk(pd->dev) == DRBD_D_UP_TO_DATE &&
 	    (pd->state.disk == DRBD_D_INCONSISTENT ||
 	     (drbd_pd_repl(pd) == DRBD_R_ESTABLISHED &&
@@ -829,7 +839,7 @@ void drbd_resync_begin(struct drbd_peer_device *pd)
 	if (!(pd->resync.todo & DRBD_RESYNC_START)) {
 		pd->resync.start_direct = false;
 		pd->resync.helper_done = false;
-		pd->resync.remember = false;
+		pd->resync.end_seen = false;
 	}
 	spin_unlock_irq(&st->lock);
 	wake_up_all(&st->wait);
@@ -892,7 +902,7 @@ static void drbd_resync_order_add_device(struct drbd_order_table *t,
 
 	to->minor = dev->minor;
 	to->resource = (unsigned long)dev->res;
-	to->after = DRBD_NO_MINOR;
+	to->after = DRBD_RESYNC_AFTER_NONE;
 	to->peers = &t->peers[t->nr * DRBD_NODES];
 	spin_lock_irq(&st->lock);
 	d = drbd_states_dev(st, dev->volume);
@@ -1006,7 +1016,7 @@ int drbd_resync_after_begin(struct drbd_device *dev, s32 after)
 	int err = 0;
 
 	mutex_lock(&resync_order_mutex);
-	if (after != DRBD_NO_MINOR) {
+	if (after != DRBD_RESYNC_AFTER_NONE) {
 		WRITE_ONCE(resync_order_used, true);
 		drbd_resync_order_snapshot(&t);
 		err = drbd_resync_after_check(t.devices, t.nr, dev->minor,

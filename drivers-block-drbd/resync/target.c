@@ -38,7 +38,8 @@ static struct drbd_rs_target drbd_target_context(struct drbd_rs *rs)
 		.dagtags = rs->r.state == DRBD_RS_WAITING &&
 			   drbd_rs_dagtag_suffices(rs),
 		.al_active = drbd_actlog_in_use(pd->dev, rs->iv.first,
-						rs->bytes),
+						rs->bytes) &&
+			     !drbd_rs_writes_at_rest(rs),
 		.source_stable = pd->uuids_valid &&
 				 pd->uuids.flags & DRBD_UUID_FLAG_STABLE,
 	};
@@ -71,7 +72,7 @@ static void drbd_rs_send_request(struct drbd_connection *conn,
 	drbd_rs_put(rs);
 	spin_unlock_irq(&res->st.lock);
 	if (!known) {
-		drbd_err(conn, "two Primaries write during a resync\n");
+		drbd_err(conn, "with two Primaries, one must be the sync source\n");
 		drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
 	} else if (go) {
 		drbd_send_packet(conn,
@@ -327,7 +328,7 @@ void drbd_rs_account_reply(struct drbd_rs *rs)
 		drbd_rs_schedule(pd, jiffies_to_msecs(delay));
 }
 
-/* Report finished requests to third nodes, in request order. */
+/* Retire finished requests, in request order. */
 static void drbd_rs_target_report_done(struct drbd_peer_device *pd)
 {
 	struct drbd_in_sync_range ranges[DRBD_IN_SYNC_RANGES];
@@ -392,7 +393,10 @@ static void drbd_rs_target_update_bitmap(struct drbd_rs *rs, int actions)
 	if (actions & DRBD_RS_SET_ALL)
 		drbd_oos_update(dev, GENMASK(dev->bm.layout.slots - 1, 0), 0,
 				rs->iv.first, rs->bytes);
-	/* Without DRBD_MDF_PEER_CONNECTED, these bits must precede the data. */
+	/*
+	 * With the source disconnected, drbd_md_resync_peers() cannot recover
+	 * these bits after a crash. Have them written before the data.
+	 */
 	if (actions & DRBD_RS_SET_ALL && drbd_pd_repl(pd) == DRBD_R_OFF)
 		atomic_inc_return_release(&dev->bits_set);
 	if (actions & DRBD_RS_SET)
@@ -415,8 +419,8 @@ static void drbd_rs_target_run_actions(struct drbd_rs *rs, int actions)
 	if (actions & DRBD_RS_UNSUCCESSFUL)
 		r->unsuccessful = true;
 	/*
-	 * A source with dagtags only cancels requests while it can serve none.
-	 * Taking that for throughput would flood the link once it can.
+	 * A source with dagtags mostly cancels requests because it can serve
+	 * none yet. Taking that for throughput would flood the link later.
 	 */
 	if (actions & DRBD_RS_DEC_PENDING &&
 	    !(actions & DRBD_RS_UNSUCCESSFUL &&
@@ -472,7 +476,7 @@ static bool drbd_rs_abandoned(struct drbd_peer_device *pd)
 	       drbd_req_disk(pd->dev) < DRBD_D_INCONSISTENT;
 }
 
-/* Cancel the requests that have not been sent yet. */
+/* Cancel the requests that are not sent yet, or will get no answer. */
 void drbd_rs_cancel_waiting(struct drbd_peer_device *pd)
 {
 	struct drbd_rs *rs;
@@ -491,7 +495,7 @@ void drbd_rs_cancel_waiting(struct drbd_peer_device *pd)
 	}
 }
 
-/* Drop finished requests that have not been reported to third nodes. */
+/* Drop finished requests that wait for an earlier one. */
 void drbd_rs_drop_finished(struct drbd_peer_device *pd)
 {
 	struct drbd_rs *rs, *next;
@@ -504,7 +508,7 @@ void drbd_rs_drop_finished(struct drbd_peer_device *pd)
 	}
 }
 
-/* The source has newer data for this range than our pending requests bring. */
+/* The source has written this range: a pending P_RS_IS_IN_SYNC is stale. */
 void drbd_rs_overwritten(struct drbd_peer_device *pd, u64 sector, u32 bytes)
 {
 	struct drbd_states *st = &pd->dev->res->st;
@@ -868,6 +872,14 @@ static void drbd_resync_make_requests(struct drbd_peer_device *pd)
 	u64 next;
 
 	drbd_resync_init_scan(pd);
+	/* A request for less than a bitmap block would never clear its bit. */
+	if (!(r->scan.max_size >> r->scan.own_shift)) {
+		drbd_err(pd, "protocol %u cannot resync bitmap blocks of %u KiB\n",
+			 pd->conn->link.version,
+			 1U << (r->scan.own_shift - 10));
+		drbd_conn_lost(pd->conn, DRBD_C_DISCONNECTING);
+		return;
+	}
 	drbd_transport_stats(pd->conn->transport, DRBD_DATA_STREAM, &stats);
 	spin_lock_irq(&pd->dev->res->st.lock);
 	/*
@@ -910,6 +922,10 @@ static void drbd_resync_make_requests(struct drbd_peer_device *pd)
 		return;
 	WRITE_ONCE(r->unsuccessful, false);
 	blocks = drbd_resync_controller_step(pd);
+	/*
+	 * As in DRBD 9.3, a thin resync requests at least one granule per tick,
+	 * even if that exceeds c-max-rate or the limit on requests in flight.
+	 */
 	if (r->scan.discard_granularity && (refused || !blocks))
 		blocks = 1;
 	if (blocks)

@@ -3,8 +3,10 @@
  * Online verify
  *
  * Differences are marked in the bitmap on both nodes, for a later resync. The
- * source (VerifyS) compares the digests. Each side finishes at the end of the
- * device; the target learns of an earlier stop from the source's state.
+ * source (VerifyS) compares the digests.
+ *
+ * Each side finishes at the end of the device; the target learns of an earlier
+ * stop from the source's state.
  */
 
 #include <linux/blkdev.h>
@@ -122,7 +124,7 @@ static void drbd_ov_make_requests(struct drbd_peer_device *pd)
 	       drbd_ov_send_next_request(pd))
 		done++;
 	spin_lock_irq(&st->lock);
-	/* The stop sector may have been moved behind our position. */
+	/* The stop sector may have been lowered to one that we have passed. */
 	if (ov->running && !ov->outstanding &&
 	    ov->v.position >= min(ov->v.stop, ov->v.capacity))
 		ov->over = true;
@@ -437,6 +439,7 @@ static void drbd_ov_compare_digest(struct drbd_rs *rs, const u8 *digest,
 				   int size)
 {
 	struct drbd_peer_device *pd = rs->pd;
+	/* Without dagtags, a write of the peer may still be on its way here. */
 	bool al_active = !(pd->conn->link.features & DRBD_FF_RESYNC_DAGTAG) &&
 			 !drbd_conn_is_84(pd->conn) && drbd_rs_extent_in_al(rs);
 
@@ -625,22 +628,23 @@ void drbd_ov_dagtag_reached(struct drbd_rs *rs, bool lost)
  * no resync is going to clear. A resync just for them would make a good disk
  * Inconsistent, and leave bits for its other peers in turn. So each marked
  * block is read from both disks, which changes no state, and its bit is cleared
- * if they are equal. For the others, see drbd_resync_differing_peers().
+ * if they are equal.
+ * For the others, see drbd_resync_differing_peers().
  *
- * A result only counts if no write overlapped the request, and if neither the
- * state of a disk has changed nor a bit was set since before it. A write that
- * is not stable on both disks yet is covered by the activity log.
+ * A result only counts if no write overlapped the request, and if no disk has
+ * changed its state and no bit was set since the pass began. If a crash undoes
+ * a write that made the blocks equal, the activity log sets the bit again.
  */
 
 /*
  * Delay before a pass, in jiffies. It leaves time for the resyncs and packets
- * that follow a state change. A node that has just been a sync target goes
- * first, to pass on what it got; otherwise two versions of a block could be
- * resynced around the cluster forever.
- *
- * If either node is Primary, the direction is fixed and a failover may come at
+ * that follow a state change. If either node is Primary, a failover may come at
  * any time, so the delay is short. Not after a resize: the peer may still be
  * growing, and a read beyond its end is a protocol error.
+ *
+ * Without a Primary, the first node to find a difference becomes the source.
+ * One that has just been a sync target goes first, to pass on what it got, or
+ * two versions of a block could be resynced around the cluster forever.
  */
 static unsigned long drbd_recheck_delay(struct drbd_device *dev, int node)
 {
@@ -702,15 +706,18 @@ bool drbd_recheck_allowed(struct drbd_peer_device *pd)
 	    sp->old.disk != DRBD_D_UP_TO_DATE || sp->old.resync_susp_user ||
 	    READ_ONCE(pd->dev->bm.verified) & drbd_recheck_slot_mask(pd))
 		return false;
-	/* Such a Primary may go Ahead, and a read is then a protocol error. */
+	/*
+	 * A Primary in protocol A may enable on-congestion and go Ahead at any
+	 * time. DRBD 9.3 drops the connection on a P_DATA_REQUEST while Ahead.
+	 */
 	return st->s.conn[c].old.peer_role != DRBD_ROLE_PRIMARY ||
 	       pd->conn->conf.wire_protocol != DRBD_PROTOCOL_A;
 }
 
 /*
  * A state change that leaves the disks alone must not set a pass back, or a
- * node that keeps coming and going would starve it. But a demotion may have
- * cleared the way for the resync of what was found.
+ * node that keeps coming and going would starve it.
+ * But a demotion may have cleared the way for the resync of what was found.
  */
 void drbd_recheck_continue(struct drbd_peer_device *pd)
 {
@@ -819,7 +826,7 @@ static void drbd_recheck_apply_result(struct drbd_rs *rs, bool equal)
 		return;
 	pd->resync.recheck.differs |= !equal;
 	pd->resync.recheck.unsettled |= !equal;
-	/* Unlike recheck.differs, this outlasts state changes. */
+	/* Have the next handshake resync the peer, despite equal UUIDs. */
 	if (!equal)
 		dev->synced |= drbd_node_mask(node);
 	if (equal &&
@@ -841,9 +848,9 @@ int drbd_recheck_got_data(struct drbd_peer_device *pd, struct drbd_packet *p)
 	const struct drbd_wire_data *d = &p->body.data;
 	u32 bytes = drbd_integrity_bytes(pd->conn, p);
 	struct drbd_states *st = &pd->dev->res->st;
+	bool compare, equal;
 	struct drbd_rs *rs;
 	struct bio *bio;
-	bool equal;
 
 	scoped_guard(spinlock_irq, &st->lock) {
 		if (!drbd_recheck_take_reply(pd, d->sector, bytes, d->block_id))
@@ -852,10 +859,12 @@ int drbd_recheck_got_data(struct drbd_peer_device *pd, struct drbd_packet *p)
 		rs->refs++;
 	}
 	bio = drbd_integrity_receive(pd->conn, p, d->sector);
-	equal = !IS_ERR(bio) && drbd_payload_equal(rs->bio, bio, bytes);
+	compare = !IS_ERR(bio) && rs->bio;
+	equal = compare && drbd_payload_equal(rs->bio, bio, bytes);
 	spin_lock_irq(&st->lock);
-	if (!IS_ERR(bio) && drbd_recheck_allowed(pd))
+	if (compare && drbd_recheck_allowed(pd))
 		drbd_recheck_apply_result(rs, equal);
+	/* The source could still fail while before-resync-target runs. */
 	if (!IS_ERR(bio) && drbd_recheck_is_probe(pd) &&
 	    pd->resync.helper_done && !pd->resync.helper_busy) {
 		pd->resync.recheck.served = true;
@@ -936,6 +945,13 @@ static bool drbd_recheck_next_request(struct drbd_peer_device *pd)
 	list_del_init(&rs->entry);
 	rc->rs = rs;
 	drbd_interval_insert_verify(dev, &rs->iv);
+	/* A probe compares nothing, and our new area need not be readable. */
+	if (drbd_recheck_is_probe(pd)) {
+		if (!drbd_recheck_allowed(pd) ||
+		    !drbd_rs_queue_send(rs, drbd_recheck_send_request))
+			drbd_recheck_end_request(pd);
+		return true;
+	}
 	drbd_rs_read(rs, drbd_recheck_read_done);
 	return true;
 }
@@ -951,7 +967,7 @@ bool drbd_probe_source(struct drbd_peer_device *pd)
 	bool sent;
 
 	scoped_guard(spinlock_irq, &pd->dev->res->st.lock) {
-		/* A source that has started first no longer replicates. */
+		/* A source that has started first may withhold writes. */
 		if (rc->served || !drbd_recheck_allowed(pd) ||
 		    drbd_repl_is_source(pd->last_conn))
 			return true;
@@ -1020,6 +1036,7 @@ void drbd_recheck_work(struct drbd_peer_device *pd)
 	drbd_event_ops->peer_device(pd);
 	drbd_report_bits_cleared(pd);
 	guard(spinlock_irq)(&dev->res->st.lock);
+	/* Forget an earlier difference after a pass that found all equal. */
 	rc->differs &= rc->unsettled || rc->again;
 	if (rc->differs) {
 		drbd_warn(pd, "is UpToDate, but marked blocks differ\n");

@@ -49,17 +49,14 @@ struct drbd_texts {
 };
 
 /*
- * The objects that a command refers to. The objects and numbers have been
- * checked to be consistent with each other.
+ * The context of a running command. It holds a reference on each of the four
+ * objects; those that it does not need can be NULL, even if the request has
+ * named them. The objects that are not NULL belong together.
  */
 struct drbd_cmd {
-	/* referenced; NULL if neither needed nor named */
 	struct drbd_resource *resource;
-	/* referenced; NULL if neither needed nor named */
 	struct drbd_device *device;
-	/* referenced; NULL if no peer is named or it has no connection */
 	struct drbd_connection *connection;
-	/* referenced; NULL if not needed */
 	struct drbd_peer_device *peer_device;
 	/* as given, even if there is no such resource; or NULL */
 	const char *resource_name;
@@ -70,7 +67,7 @@ struct drbd_cmd {
 	struct net *net;
 	/* messages for the reply, see drbd_cmd_text() */
 	struct drbd_texts *texts;
-	/* runs a function in a thread, so that the caller can be killed */
+	/* drbd_cmd_run(), for the layers below netlink/ */
 	int (*run)(struct drbd_cmd *cmd,
 		   int (*fn)(struct drbd_cmd *cmd, void *arg), void *arg);
 };

@@ -153,7 +153,7 @@ int drbd_states_init(struct drbd_states *st, const char *name, int node_id,
 		drbd_states_destroy(st);
 		return -ENOMEM;
 	}
-	/* A starting kthread resets its CPU affinity, so wait for that. */
+	/* A starting kthread resets its affinity, which would undo cpu-mask. */
 	kthread_flush_worker(st->worker);
 	return 0;
 }
@@ -256,7 +256,7 @@ static void drbd_state_vector_replace(struct drbd_states *st,
 	struct drbd_state_vector old;
 	unsigned int c, d;
 
-	/* ->publish() writes slot_flags back, so they must not be stale. */
+	/* ->publish() copies slot_flags to the metadata, so update them. */
 	st->ops->refresh(st);
 	old = *s;
 	state_place_arrays(s, mem->arrays, mem->nconn, mem->ndev);
@@ -373,7 +373,7 @@ int drbd_states_add_dev(struct drbd_states *st, int volume)
 	dev->old.disk = DRBD_D_DISKLESS;
 	dev->old.have_quorum = !st->s.quorum_on;
 	dev->old.try_resync_from = DRBD_NO_NODE;
-	/* As if the volume had been there at the promotion */
+	/* As after a promotion, the first write starts a new generation. */
 	dev->old.want_new_uuid = st->s.old.role == DRBD_ROLE_PRIMARY;
 	dev->new = dev->old;
 	for (c = 0; c < mem.nconn; c++)
@@ -616,8 +616,8 @@ static void drbd_state_extend_snapshot(struct drbd_state_vector *to,
 }
 
 /*
- * Drop duplicate effects, except DRBD_DO_PUT_DISK, which is counted. Those are
- * bounded: a disk cannot be detached again before its put has run.
+ * Drop duplicate effects, except DRBD_DO_PUT_DISK: each drops one reference.
+ * Those are bounded, as a disk cannot be detached again before its put has run.
  */
 static void effects_drop_repeated(struct drbd_effects *list)
 {

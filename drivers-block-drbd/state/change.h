@@ -36,7 +36,9 @@ struct drbd_state_work;
  *   is added or removed
  * @quorum: compute the quorum of a device from the new state and the
  *   DRBD_CHG_* flags of the change
- * @publish: update what the I/O path reads, right after a commit
+ * @publish: after a commit, copy the state to where the I/O path and the
+ *   metadata code read it.
+ *   Also called after an object was added or removed.
  * @now: run an effect that must be atomic with the change, before the commit
  * @later: run a deferred effect; @snap has the state before and after the
  *   change
@@ -81,7 +83,7 @@ struct drbd_states {
 struct drbd_change {
 	struct drbd_states *st;
 	unsigned int flags;		/* DRBD_CHG_* */
-	/* trigger, for the log; may be set after drbd_change_begin() */
+	/* what triggered it, for the log; may be set until the change ends */
 	const char *cause;
 	bool verbose; /* log a refusal; may be set after drbd_change_begin() */
 	unsigned long irq;		/* saved interrupt flags */

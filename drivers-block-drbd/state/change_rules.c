@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Implied state changes, and the validation of state changes
+ * Rules that complete or check a state change
  *
  * A state change request only names the event, e.g. a lost connection. Its
  * consequences (outdating a disk, pausing a resync, suspending I/O) are all
@@ -10,11 +10,9 @@
  * Each rule is a function. Tables define their order, and a rule sees the
  * results of earlier ones. A rule is applied to all devices and peers before
  * the next one, so the order of the peers only matters within a rule.
- * Rules that upgrade the local disk because of one peer use raise_disk(), or
- * the next state change would revert the upgrade.
  *
- * Quorum is not computed here: drbd_state_sanitize() applies the rules that
- * quorum depends on, drbd_state_sanitize_io() those that depend on quorum.
+ * The caller computes quorum between drbd_state_sanitize() and
+ * drbd_state_sanitize_io().
  */
 
 #include <linux/array_size.h>
@@ -65,18 +63,20 @@ static void cancel_detach(const struct rule_ctx *at)
 
 /*
  * A disk can fail between a decision to upgrade it and the state change. It
- * must not come back. A request to outdate it is refused by validation.
+ * must not come back. Validation refuses the requests that are left alone here.
  */
 static void keep_disk_failed(const struct rule_ctx *at)
 {
 	enum drbd_disk old = at->dev->old.disk, new = at->dev->new.disk;
 
-	if ((old == DRBD_D_DETACHING || old == DRBD_D_FAILED) &&
+	if (old <= DRBD_D_FAILED && old != DRBD_D_ATTACHING &&
 	    new > DRBD_D_FAILED &&
-	    (new != DRBD_D_OUTDATED || (at->flags & DRBD_CHG_HARD)))
+	    ((at->flags & DRBD_CHG_HARD) ||
+	     (old != DRBD_D_DISKLESS && new != DRBD_D_OUTDATED)))
 		at->dev->new.disk = old;
 }
 
+/* If the caller allows it, skip outdating a disk that is worse already. */
 static void cancel_outdate(const struct rule_ctx *at)
 {
 	if ((at->flags & DRBD_CHG_IGN_OUTD) &&
@@ -159,8 +159,8 @@ static enum drbd_disk negotiated_disk(const struct rule_ctx *at)
 }
 
 /*
- * An attach while connected completes when all peers have compared UUIDs.
- * Losing one peer does not complete it: the others may have newer data.
+ * An attach completes when all connected peers have compared UUIDs. Until then,
+ * callers put each result into neg and leave repl Established, also on connect.
  */
 static void finish_negotiation(const struct rule_ctx *at)
 {
@@ -192,11 +192,11 @@ static void finish_negotiation(const struct rule_ctx *at)
 }
 
 /*
- * Reset what is no longer known about a disconnected peer. A sync target with
- * nothing left to fetch may have become UpToDate just before. Its disk becomes
- * DUnknown so that it still counts as a voter, or both partitions could
- * consider themselves the last one with good data. The same goes for a peer
- * that has another source, or is about to skip the initial sync.
+ * Reset what is no longer known about a lost peer. A sync target that is not
+ * paused and has no bits left may have just become UpToDate. As DUnknown, it
+ * still counts as a voter, or both partitions could consider themselves the
+ * last one with good data. The same goes for an Established peer without bits,
+ * which has another source or is about to skip the initial sync.
  */
 static void reset_lost_peer(const struct rule_ctx *at)
 {
@@ -216,6 +216,7 @@ static void reset_lost_peer(const struct rule_ctx *at)
 		pd->new.resync_active = false;
 }
 
+/* An unconfigured device no longer waits for the resync of another one. */
 static void reset_resync_dependency(const struct rule_ctx *at)
 {
 	if (at->conn->new.cstate == DRBD_C_STANDALONE &&
@@ -314,7 +315,7 @@ static void select_sync_source(const struct rule_ctx *at)
 	}
 }
 
-/* Don't act as sync source while being a sync target. */
+/* Don't start to act as sync source while being a sync target. */
 static void pause_new_source(const struct rule_ctx *at)
 {
 	const struct drbd_state_pd *pd;
@@ -424,8 +425,8 @@ static bool peer_attached_same_uuid(const struct rule_ctx *at)
 }
 
 /*
- * Does another UpToDate peer have data that this disk lacks? A resync from a
- * node that lost the Primary can undo that Primary's writes.
+ * Does another UpToDate peer have data that this disk lacks? Even with an equal
+ * UUID, a resync from a node that lost the Primary may have undone its writes.
  */
 static bool misses_writes(const struct rule_ctx *at)
 {
@@ -452,7 +453,7 @@ static bool misses_writes(const struct rule_ctx *at)
  * would be a resync); later they do mean missing data. Even an UpToDate peer
  * may be unaware of a generation that a diskless Primary has started.
  *
- * A disk may only be Consistent while no Primary is connected: a Primary sends
+ * It does not become Consistent while a Primary is connected: a Primary sends
  * P_OUT_OF_SYNC to an Outdated disk, but nothing to a Consistent one.
  */
 static void upgrade_outdated_disk(const struct rule_ctx *at)
@@ -562,8 +563,8 @@ static void outdate_instead_of_consistent(const struct rule_ctx *at)
 }
 
 /*
- * A lost Primary fences its peers one by one. Until that is complete, others
- * still take the generation that it is about to leave for the newest.
+ * A lost Primary fences its peers one by one. Until that is complete, a peer
+ * that it has not reached yet is still UpToDate, and would upgrade this disk.
  */
 static void keep_disk_fenced(const struct rule_ctx *at)
 {
@@ -607,9 +608,9 @@ static bool outdated_beside_primary(const struct rule_ctx *at)
 }
 
 /*
- * A Diskless Primary that connects knows the newest data generation. A resync
- * need not change the current UUID, so a matching UUID proves nothing about a
- * disk that may be in the middle of one.
+ * A Diskless Primary that connects knows the newest data generation, or adopts
+ * that of an UpToDate disk in the handshake. A resync need not change the
+ * current UUID, so a match proves nothing about a disk in the middle of one.
  */
 static void follow_diskless_primary(const struct rule_ctx *at)
 {
@@ -686,7 +687,7 @@ static void distrust_older_peer(const struct rule_ctx *at)
 		at->pd->new.disk = DRBD_D_CONSISTENT;
 }
 
-/* Apply resync-without-replication on becoming Inconsistent or a target. */
+/* On becoming Inconsistent or a target, note if the peer still sends data. */
 static void set_peer_replication(const struct rule_ctx *at)
 {
 	bool connected = at->conn->new.cstate == DRBD_C_CONNECTED;
@@ -768,7 +769,7 @@ static void apply_rule_to_peers(struct drbd_state_vector *s, unsigned int flags,
 	}
 }
 
-/* Apply the rules that quorum depends on. */
+/* Apply the rules that come before quorum is computed. */
 void drbd_state_sanitize(struct drbd_state_vector *s, unsigned int flags)
 {
 	static const rule_fn dev_rules[] = {
@@ -782,11 +783,12 @@ void drbd_state_sanitize(struct drbd_state_vector *s, unsigned int flags)
 	static const rule_fn resync_rules[] = {
 		pause_new_source, update_source_pause, pause_other_peers,
 		no_consistent_for_84, initial_source_for_84, clamp_disks,
-		cancel_peer_detach, upgrade_outdated_disk, undo_outdate,
-		settle_consistent, outdate_instead_of_consistent,
-		keep_disk_fenced, consume_got_stable, follow_diskless_primary,
-		distrust_peer, distrust_older_peer, set_peer_replication,
-		set_replication,
+		cancel_peer_detach,
+		upgrade_outdated_disk, undo_outdate, settle_consistent,
+		outdate_instead_of_consistent, keep_disk_fenced,
+		consume_got_stable,
+		follow_diskless_primary, distrust_peer, distrust_older_peer,
+		set_peer_replication, set_replication,
 	};
 	unsigned int i;
 
@@ -800,7 +802,7 @@ void drbd_state_sanitize(struct drbd_state_vector *s, unsigned int flags)
 		apply_rule_to_peers(s, flags, resync_rules[i]);
 }
 
-/* Only a committed change may clear restore_quorum, so use a copy. */
+/* This change may yet be refused, so work on a copy of restore_quorum. */
 static void enforce_quorum(const struct rule_ctx *at)
 {
 	struct drbd_dev_vals *new = &at->dev->new;
@@ -822,7 +824,8 @@ static void end_forced_out(const struct rule_ctx *at)
 
 /*
  * Another Secondary may have received more of the Primary's last writes. An 8.4
- * Primary has no other peer.
+ * Primary has no other peer. Quorum has counted this disk as UpToDate, which it
+ * normally soon is again. Any change before that, e.g. a promotion, recounts.
  */
 static void consistent_after_lost_primary(const struct rule_ctx *at)
 {
@@ -900,7 +903,7 @@ static void suspend_without_data(struct drbd_state_vector *s)
 	}
 	if (!without && gained && s->suspend_on_no_data && far_members(s))
 		s->new.resume_held = true;
-	/* resume-io ends the wait for data, but not the hold. */
+	/* The resume-io command clears susp_nod, but resume_held overrides. */
 	s->new.susp_nod = s->new.resume_held ||
 			  (without && s->suspend_on_no_data &&
 			   (lost || s->new.susp_nod));
@@ -1058,7 +1061,7 @@ static enum drbd_rv check_promotion(const struct drbd_state_vector *s)
 	return s->new.fail_io ? DRBD_SS_DEVICE_IN_USE : DRBD_SS_SUCCESS;
 }
 
-/* A peer may not become Primary while this node is, or has readers. */
+/* Without allow-two-primaries, a Primary or a reader here blocks the peer. */
 static enum drbd_rv check_peer_promotion(const struct drbd_state_vector *s,
 					 const struct drbd_state_conn *conn)
 {
@@ -1176,7 +1179,7 @@ static bool exposed_data_ambiguous(const struct check_ctx *at)
 /*
  * A node that has missed both the promotion and the new UUID of a lost Primary
  * is still UpToDate until it compares UUIDs with a peer that got them. It must
- * not be promoted in between, even if an overtaken Primary outdated that peer.
+ * not be promoted in between, even if that peer has been outdated since.
  */
 static bool peer_has_newer_generation(const struct check_ctx *at)
 {
@@ -1375,6 +1378,7 @@ enum drbd_rv drbd_state_validate(const struct drbd_state_vector *s,
 		return rv;
 	rv = check_promotion(s);
 	for (c = 0; rv == DRBD_SS_SUCCESS && c < s->nconn; c++) {
+		/* The receiver is about to connect; the caller has to retry. */
 		if (s->conn[c].old.cstate == DRBD_C_UNCONNECTED &&
 		    s->conn[c].new.cstate == DRBD_C_DISCONNECTING)
 			return DRBD_SS_IN_TRANSIENT_STATE;

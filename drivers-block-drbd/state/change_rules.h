@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Implied state changes, validation, and the effects of a state change
+ * Rules for state changes
  */
 #ifndef DRBD_CHANGE_RULES_H
 #define DRBD_CHANGE_RULES_H
@@ -55,67 +55,104 @@ void drbd_state_cluster_wide(const struct drbd_state_vector *s,
  * Effects of a state change
  *
  * drbd_state_immediate_effects() runs under the state lock, between validation
- * and drbd_state_publish(), and lists what to do before the lock is dropped.
- * drbd_state_deferred_effects() runs on a snapshot and lists what the worker
- * has to do. Both lists must be executed in order.
+ * and drbd_state_publish(), and lists in order what to do before the lock is
+ * dropped.
+ * drbd_state_deferred_effects() runs on a snapshot and lists in order what the
+ * worker has to do.
  *
- * In a flush round, a sync target sends P_FLUSH_REQUESTS and waits for the
- * acks, which prove that it has heard of all writes that its source has
- * received.
+ * A flush round tells a sync target of all writes that it has missed. It sends
+ * P_FLUSH_REQUESTS to each Primary. That sends P_PEER_ACK for its writes so
+ * far, then P_FLUSH_FORWARD to its other peers. On P_PEER_ACK, a sync source
+ * sends P_OUT_OF_SYNC for the writes that its target did not get. The Primary
+ * and each of those peers send P_FLUSH_REQUESTS_ACK to the target, behind their
+ * P_OUT_OF_SYNC. The target waits for all UpToDate peers, as it may switch to
+ * any of them as its source. Consistent and Outdated ones get no writes.
  */
 
 /* Upper bound for the number of effects of one state change */
 #define DRBD_EFFECTS_MAX(ndev, nconn)	(32 * ((ndev) + 1) * ((nconn) + 1))
 
-/* Values of drbd_effect.arg */
-#define DRBD_EFFECT_GOT_STABLE	1	/* set DRBD_UUID_FLAG_GOT_STABLE */
+/* For DRBD_DO_SEND_UUIDS: tell the peer that this node has become stable. */
+#define DRBD_EFFECT_GOT_STABLE	1
 
-/* Actions that a state change triggers */
+/*
+ * Actions that a state change triggers. Those up to DRBD_DO_RELEASE_UUIDS are
+ * immediate.
+ * The rest are deferred. So is DRBD_DO_PRIMARY_RESUME_TWOPC, and
+ * DRBD_DO_LOST_PEER_TWOPC can be either.
+ */
 enum drbd_effect_kind {
-	DRBD_DO_SEND_DAGTAG,	/* send P_DAGTAG before any further data */
+	/*
+	 * send P_DAGTAG before further data, as the peer cannot count the
+	 * writes that it did not get
+	 */
+	DRBD_DO_SEND_DAGTAG,
+	/* all writes of an epoch must go to the same peers */
 	DRBD_DO_CLOSE_EPOCH,
 	/*
-	 * queue the pending P_PEER_ACK; arg: mask of peers that may have missed
-	 * writes of this Primary
+	 * queue the pending P_PEER_ACK. arg is not sent: it is the mask of the
+	 * peers for which bits keep making this node the sync source at the
+	 * next connect, even with equal current UUIDs, as they do on a Primary.
 	 */
 	DRBD_DO_FLUSH_PEER_ACK,
-	/* reset the per-resync flags in &struct drbd_resync */
+	/*
+	 * forget the steps of starting a resync with this peer: its bitmap has
+	 * arrived, ours is due in reply, the before-resync helper has run, the
+	 * target has reported the end before this node started as source. The
+	 * start has used them by the time of its state change; left over, they
+	 * would make the next resync skip a step or end at once.
+	 */
 	DRBD_DO_CLEAR_SYNC_MARKS,
-	DRBD_DO_FLUSH_ROUND,	/* start a flush round for a resync as target */
-	/* expect flush acks via a Primary; arg: node mask */
+	/* start a flush round; a resync as target cannot end before it does */
+	DRBD_DO_FLUSH_ROUND,
+	/* await flush acks from the nodes in arg for that Primary's writes */
 	DRBD_DO_EXPECT_FLUSH,
-	/* expect no more flush acks from that node */
+	/*
+	 * await no flush ack from that node; without a volume, it is a lost
+	 * Primary, so await none for its writes either
+	 */
 	DRBD_DO_CANCEL_FLUSH_WAIT,
-	DRBD_DO_GET_DISK,	/* take a disk reference for the worker */
-	DRBD_DO_VERIFY_ENDED,	/* remember the position that verify reached */
-	/* reset the progress marks and the bitmap cursor */
+	DRBD_DO_GET_DISK,	/* keep the disk until the worker is done */
+	/* remember the position reached, where the next verify can continue */
+	DRBD_DO_VERIFY_ENDED,
+	/* restart the speed statistics and the search for set bits */
 	DRBD_DO_RESYNC_RESUMED,
-	DRBD_DO_RESYNC_PAUSED,	/* freeze the progress marks */
+	/* keep the pause out of the speed statistics */
+	DRBD_DO_RESYNC_PAUSED,
 	/* initialize the counters from the bitmap weight */
 	DRBD_DO_RESYNC_INIT,
 	/* the running resync can no longer make the disk UpToDate */
 	DRBD_DO_RESYNC_UNSTABLE,
 	/* set that Primary's unacked writes out of sync */
 	DRBD_DO_PEER_WRITES_OOS,
+	/* the superblock has to be written again */
 	DRBD_DO_MD_DIRTY,
 	DRBD_DO_SET_EXPOSED,	/* set the exposed data UUID to arg */
-	/* make promotion wait for Consistent disks to settle */
+	/*
+	 * make a promotion wait until the "lost-peer" two-phase commit has
+	 * decided whether the Consistent disk is UpToDate
+	 */
 	DRBD_DO_BECOME_UP_TO_DATE,
 	DRBD_DO_STOP_RECEIVER,
 	/* tell the receiver to clean up and reconnect */
 	DRBD_DO_RESTART_RECEIVER,
 	/* remove the peer from a running two-phase commit */
 	DRBD_DO_TWOPC_LOST,
-	DRBD_DO_TL_RESEND,	/* resend the requests for that peer */
+	/* resend that peer's requests, except on volumes that get a resync */
+	DRBD_DO_TL_RESEND,
 	/* treat the requests for that peer as on connection loss */
 	DRBD_DO_TL_CANCEL,
 	/* restart postponed requests, complete withheld ones */
 	DRBD_DO_TL_RESTART,
 	/* schedule the empty "lost-peer" transaction */
 	DRBD_DO_LOST_PEER_TWOPC,
+	/* schedule "primary-resume", whose success clears resume_held */
 	DRBD_DO_PRIMARY_RESUME_TWOPC,
-	DRBD_DO_RELEASE_UUIDS,	/* clear handshake_running of all peers */
-	/* clear the peer's bitmap UUID and slot if it has our current UUID */
+	DRBD_DO_RELEASE_UUIDS,	/* a connect is over: UUIDs may change again */
+	/*
+	 * if the peer still has our current UUID, clear its bitmap UUID, and
+	 * its slot unless that may mark writes; see after_clear_bitmap()
+	 */
 	DRBD_DO_CLEAR_BITMAP,
 	DRBD_DO_SEND_UUIDS,	/* arg may be DRBD_EFFECT_GOT_STABLE */
 	DRBD_DO_SEND_SIZES,
@@ -135,17 +172,26 @@ enum drbd_effect_kind {
 	DRBD_DO_RELABEL_PREDECESSOR,
 	DRBD_DO_VERIFY_START,	/* start online verify */
 	DRBD_DO_RESYNC_START,	/* start or resume the resync */
-	DRBD_DO_RESYNC_DRAIN,	/* wait for requests of a resync that ended */
+	/*
+	 * wait for the requests of a resync that ended, then clear
+	 * resync_active so that another source can be chosen
+	 */
+	DRBD_DO_RESYNC_DRAIN,
+	/* ask the peer for the data of writes, for the last pass of a resync */
 	DRBD_DO_SEND_ENABLE_REPLICATION,
 	DRBD_DO_HELPER_PRI_ON_INCON,
 	DRBD_DO_HELPER_IO_ERROR,
 	DRBD_DO_HELPER_QUORUM_LOST,
 	DRBD_DO_HELPER_UNFENCE,
 	DRBD_DO_MD_SYNC,	/* write metadata if dirty */
-	DRBD_DO_PUT_DISK,	/* put the reference of DRBD_DO_GET_DISK */
+	DRBD_DO_PUT_DISK,	/* undo DRBD_DO_GET_DISK */
 	/* find a peer to resync from; arg: try_resync_from */
 	DRBD_DO_RESYNC_COMPARE,
-	DRBD_DO_NEW_UUID,	/* rotate the current UUID now */
+	/*
+	 * rotate the current UUID if drbd_state_must_rotate_uuid() holds; a
+	 * node id is ignored
+	 */
+	DRBD_DO_NEW_UUID,
 	DRBD_DO_FLUSH_REQUESTS,	/* send the requests of a new flush round */
 	DRBD_DO_START_RECEIVER,
 	/* state change that clears susp_fen of the connection */
@@ -153,7 +199,11 @@ enum drbd_effect_kind {
 	DRBD_DO_CLEAR_SUSP_UUID, /* state change that clears susp_uuid */
 	/* no peer is left, expire a pending two-phase commit */
 	DRBD_DO_EXPIRE_TWOPC,
-	DRBD_DO_COMPLETE,	/* all packets about the change are sent */
+	/*
+	 * all packets about the change are sent, so those of a resync that it
+	 * starts can no longer overtake them
+	 */
+	DRBD_DO_COMPLETE,
 };
 
 /*

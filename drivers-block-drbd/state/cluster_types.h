@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Types of cluster/ that resources, devices and connections embed
+ * Types of cluster/ that have to be visible to the objects in state/
  */
 #ifndef DRBD_CLUSTER_TYPES_H
 #define DRBD_CLUSTER_TYPES_H
@@ -68,17 +68,13 @@ struct drbd_twopc_done {
 };
 
 /* Two-phase commit request flags (DRBD_FF_2PC_V2 layout only) */
-#define DRBD_TWOPC_HAS_REACHABLE	BIT(30)
-#define DRBD_TWOPC_PRI_INCAPABLE	BIT(29)
+#define DRBD_TWOPC_HAS_REACHABLE	BIT(30)	/* COMMIT has reachable_nodes */
+#define DRBD_TWOPC_PRI_INCAPABLE	BIT(29)	/* no Primary has good data */
 
 /* A two-phase commit packet */
 struct drbd_twopc_msg {
 	enum drbd_twopc_cmd cmd;
-	/*
-	 * part of a resize; for COMMIT, ABORT and replies, the receiver gets
-	 * this from drbd_twopc_is_resize()
-	 */
-	bool resize;
+	bool resize;	/* on the wire, only PREPARE shows this */
 	s8 initiator;
 	/* node at the other end of the connection to change, or DRBD_NO_NODE */
 	s8 target;
@@ -142,22 +138,16 @@ struct drbd_twopc {
 	unsigned int next_done;	/* index of the oldest in @done */
 	/* stage; the following members are only valid if it is not idle */
 	enum drbd_twopc_state state;
-	/* PREPARE as sent or accepted, with nodes_to_reach as forwarded */
+	/* PREPARE, with nodes_to_reach as this node has sent it */
 	struct drbd_twopc_msg msg;
 	struct drbd_twopc_votes votes;
-	/*
-	 * merged contents of the replies; initiator: only from this side of the
-	 * connection that is being changed
-	 */
+	/* merged contents of the replies, starting with this node's own */
 	struct drbd_twopc_reply reply;
-	u64 target_reachable;	/* initiator: nodes on the target's side */
+	/* initiator: nodes on the target's side, kept apart from @reply */
+	u64 target_reachable;
 	u64 neighbors;		/* initiator: peers connected at the start */
 	u64 gone; /* initiator: nodes of @votes.asked that were lost */
-	/*
-	 * initiator: result while draining; participant: result of a check that
-	 * waits for readers
-	 */
-	enum drbd_rv rv;
+	enum drbd_rv rv;	/* result of the vote or of the local check */
 	bool verdict_first; /* initiator: COMMIT precedes the local change */
 	/* initiator: had access to good data at the start */
 	bool data_access;
@@ -172,8 +162,7 @@ struct drbd_twopc {
 	u64 own_weak;
 	enum drbd_twopc_cmd answer; /* participant: its reply */
 	bool readers_waited; /* participant: the wait for readers has begun */
-	/* COMMIT that is being executed, or that is to be sent */
-	struct drbd_twopc_msg end;
+	struct drbd_twopc_msg end;	/* the COMMIT */
 	/* initiator of a disconnect that splits: COMMIT for the target */
 	struct drbd_twopc_msg target_end;
 	int end_from;		/* participant: node that sent COMMIT */
@@ -185,7 +174,7 @@ struct drbd_twopc {
 /**
  * enum drbd_twopc_act - actions for the caller
  * @DRBD_TWOPC_SEND: send @msg to @nodes now, and ping those that are slow to
- *	answer a PREPARE; report failures with drbd_twopc_send_failed()
+ *	answer a PREPARE
  * @DRBD_TWOPC_SEND_84: send the request in @msg to the 8.4 peer @node
  * @DRBD_TWOPC_CHECK: validate the change in @msg without applying it, then call
  *	drbd_twopc_check_done()
@@ -208,9 +197,9 @@ struct drbd_twopc {
  *	@ms, then start again
  * @DRBD_TWOPC_BACK_OFF: initiator: wait for a random time below @ms, then start
  *	again
- * @DRBD_TWOPC_DONE: initiator: the result is @rv; @node refused, if any; @ms as
- *	for BACK_OFF, for callers that retry by themselves, but the shortest
- *	delay if it is a connect
+ * @DRBD_TWOPC_DONE: initiator: the result is @rv; @node refused, if any.
+ *	For callers that retry by themselves, @ms is as for BACK_OFF.
+ *	In a connect, it is the minimum delay instead.
  * @DRBD_TWOPC_ENDED: no transaction is active any more; wake the waiters
  */
 enum drbd_twopc_act {
@@ -266,12 +255,12 @@ struct drbd_twopc_apply {
 	 */
 	u64 departed;
 	bool recalc; /* recompute quorum even if nothing else changes */
-	/* outdate the local disks: there is a Primary that is not a neighbor */
+	/* outdate the local disks, because of a @far_primary */
 	bool outdate;
-	bool far_primary; /* there is one, even if it does not outdate them */
+	bool far_primary; /* a Primary is no neighbor; if weak, we stay so */
 	/*
-	 * there is no such Primary; make Consistent disks UpToDate unless
-	 * reconciliation is pending
+	 * our empty transaction has found no reason to outdate: make Consistent
+	 * disks UpToDate, unless they wait for a reconciliation resync
 	 */
 	bool confirm;
 	bool peer_outdated;	/* mark the initiator's disks Outdated */
@@ -286,7 +275,7 @@ struct drbd_twopc_apply {
 	u64 children;		/* resize: nodes that we sent it to */
 };
 
-/* The actions for one event, in order; @apply belongs to DRBD_TWOPC_APPLY. */
+/* The actions for one event, in order */
 struct drbd_twopc_actions {
 	unsigned int n;
 	struct drbd_twopc_action action[DRBD_TWOPC_MAX_ACTIONS];
@@ -304,11 +293,11 @@ struct drbd_twopc_handshake {
 /* Result of comparing two nodes */
 enum drbd_strategy {
 	DRBD_NO_SYNC,			/* same data */
-	DRBD_SOURCE_IF_BOTH_FAILED,	/* unless the roles decide otherwise */
+	DRBD_SOURCE_IF_BOTH_FAILED,	/* equal UUIDs; a Primary wins anyway */
 	DRBD_SOURCE_USE_BITMAP,		/* bitmap-based resync */
 	DRBD_SOURCE_SET_BITMAP,		/* source of a full resync */
 	DRBD_SOURCE_COPY_BITMAP,	/* use another node's bitmap */
-	DRBD_TARGET_IF_BOTH_FAILED,	/* unless the roles decide otherwise */
+	DRBD_TARGET_IF_BOTH_FAILED,	/* equal UUIDs; a Primary wins anyway */
 	DRBD_TARGET_USE_BITMAP,		/* bitmap-based resync */
 	DRBD_TARGET_SET_BITMAP,		/* target of a full resync */
 	DRBD_TARGET_CLEAR_BITMAP,	/* use only the source's bitmap */
@@ -317,7 +306,7 @@ enum drbd_strategy {
 	/* diverged from an older ancestor, or unresolved */
 	DRBD_SPLIT_BRAIN_DISCONNECT,
 	DRBD_UNRELATED_DATA,		/* no common ancestor */
-	DRBD_REQUIRES_PROTO_91,
+	DRBD_REQUIRES_PROTO_91,		/* the peer's protocol is too old */
 	DRBD_REQUIRES_PROTO_124,
 	DRBD_RETRY_CONNECT,
 	/* a Primary would be target; repeat the handshake */
@@ -368,25 +357,26 @@ enum drbd_rule {
 	DRBD_RULE_JUST_CREATED_BOTH,
 	DRBD_RULE_JUST_CREATED_SELF,
 	DRBD_RULE_JUST_CREATED_PEER,
+	/* this node or the peer missed the end of a resync; we were source */
 	DRBD_RULE_SOURCE_MISSED_FINISH,
-	/* the 8.4 target may have missed the end of a resync */
 	DRBD_RULE_SOURCE_PEER_MISSED_FINISH,
+	/* likewise; we were target */
 	DRBD_RULE_TARGET_PEER_MISSED_FINISH,
-	/* this 8.4 target may have missed the end */
 	DRBD_RULE_TARGET_MISSED_FINISH,
-	DRBD_RULE_RECONNECTED,	/* both stayed up */
+	DRBD_RULE_RECONNECTED,	/* both stayed up; before protocol 120, one */
 	DRBD_RULE_CRASHED_PRIMARY, /* a Primary crashed with protocol A or B */
-	/* a Primary lost quorum, or only one node stayed up */
+	/* one node sent PRIMARY_LOST_QUORUM, or only one stayed up */
 	DRBD_RULE_LOST_QUORUM,
-	DRBD_RULE_BOTH_OFF,	/* both were down */
+	DRBD_RULE_BOTH_OFF,	/* neither is known to have stayed up */
 	/* the peer's bitmap UUID is this node's current UUID */
 	DRBD_RULE_BITMAP_PEER,
 	DRBD_RULE_BITMAP_PEER_OTHER, /* likewise, in the slot of another node */
+	/* 8.4: this target missed the start of a resync */
 	DRBD_RULE_TARGET_MISSED_START,
 	/* the local bitmap UUID is the peer's current UUID */
 	DRBD_RULE_BITMAP_SELF,
 	DRBD_RULE_BITMAP_SELF_OTHER, /* likewise, in the slot of another node */
-	/* this source's target missed the start */
+	/* 8.4: this source's target missed the start of a resync */
 	DRBD_RULE_SOURCE_MISSED_START,
 	/* this node's current UUID is in the peer's history */
 	DRBD_RULE_HISTORY_PEER,
@@ -394,12 +384,13 @@ enum drbd_rule {
 	DRBD_RULE_HISTORY_SELF,
 	DRBD_RULE_BITMAP_BOTH,	/* both have the same bitmap UUID */
 	DRBD_RULE_HISTORY_BOTH,	/* at most the histories match */
+	/* who has more of a lost Primary's writes, by bits or by dagtags */
 	DRBD_RULE_RECONCILE_BITMAP,
 	DRBD_RULE_RECONCILE_DAGTAG,
 	DRBD_RULES,
 };
 
-/* UUID corrections; those about an interrupted resync are for 8.4 only */
+/* Corrections of the UUIDs that a decision can ask for */
 enum drbd_uuid_fix {
 	DRBD_FIX_NONE,
 	/* this node, as source, missed the end of the resync */
@@ -438,7 +429,10 @@ struct drbd_handshake_result {
 	 * then must be replicated to it.
 	 */
 	enum drbd_disk peer_disk;
-	/* the peer missed the end of a resync; clear the bitmap UUID */
+	/*
+	 * clear our bitmap UUID for the peer, which has missed the end of its
+	 * resync to us and does not repeat it
+	 */
 	bool clear_slot;
 	/* outdate the local disk now, before the handshake is repeated */
 	bool outdate;
@@ -469,11 +463,7 @@ struct drbd_got_stable_sent {
 /* GOT_STABLE packets that a peer may still answer */
 struct drbd_got_stable_queue {
 	unsigned int first;	/* index of the oldest one */
-	/*
-	 * their number; reset to 0 on connect, at the end of a resync between
-	 * the two nodes, and when the peer reports that it is unstable
-	 */
-	unsigned int n;
+	unsigned int n;		/* their number */
 	struct drbd_got_stable_sent ring[DRBD_GOT_STABLE_MAX];
 };
 

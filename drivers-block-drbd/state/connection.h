@@ -2,9 +2,8 @@
 /*
  * Connections and peer devices
  *
- * Connections are created and unregistered by admin commands. The receiver
- * thread runs from Unconnected until StandAlone. A peer device exists for each
- * pair of connection and device, for as long as both do.
+ * Connections are created and unregistered by admin commands. A peer device
+ * exists for each pair of connection and device, for as long as both do.
  */
 #ifndef DRBD_CONNECTION_H
 #define DRBD_CONNECTION_H
@@ -33,7 +32,8 @@ struct drbd_send_batch;
 #define DRBD_CONN_PING_SENT		0 /* P_PING_ACK is outstanding */
 #define DRBD_CONN_DISCARD_MY_DATA	1 /* next handshake: discard-my-data */
 #define DRBD_CONN_TENTATIVE		2 /* next handshake: dry run */
-#define DRBD_CONN_RECONNECT		3 /* was Connected; our acks hold */
+/* was Connected before, and we have lost no write that we acknowledged */
+#define DRBD_CONN_RECONNECT		3
 #define DRBD_CONN_PEER_LEAVING		4 /* peer disconnects gracefully */
 #define DRBD_CONN_FORCED		5 /* forced disconnect by the admin */
 #define DRBD_CONN_PEER_REBOOTED		6 /* it may have lost acked writes */
@@ -85,7 +85,7 @@ struct drbd_flush_replies {
 	struct drbd_flush_job ack;	/* by node id of the Primary */
 	struct drbd_flush_job forward;	/* by node id of the sync target */
 	/* drbd_flush_peer_connected() has been called for this connection */
-	bool came;
+	bool joined;
 };
 
 /* Bytes of the data stream that were received before they were needed */
@@ -221,7 +221,7 @@ struct drbd_outgoing {
 	/* cursors of drbd_log_oldest_unconfirmed(): any protocol, and C only */
 	struct drbd_req *confirmed[2];
 	/* transfer log event to apply when the state change is published */
-	enum drbd_request_event walk;	/* 0 for none */
+	enum drbd_request_event walk;	/* 0 (never a walk) for none */
 	/*
 	 * start of request timeouts, in jiffies: when @up was set, or the last
 	 * time that a delay was found not to be the peer's fault
@@ -233,7 +233,7 @@ struct drbd_outgoing {
 	u32 in_flight; /* sectors of writes and reads in flight */
 	/* data-integrity-alg for sent data, or NULL; the sender changes it */
 	struct crypto_shash *integrity;
-	bool congested;	/* a threshold was reached since the link last drained */
+	bool congested;	/* a congestion threshold has been reached */
 	struct work_struct ahead_work;	/* applies the on-congestion policy */
 };
 
@@ -270,7 +270,7 @@ struct drbd_recheck {
 	u64 bit;		/* next bit; DRBD_BM_NONE after the end */
 	unsigned long due;	/* time of the next request, in jiffies */
 	bool again;		/* a block was skipped: busy, or no memory */
-	bool differs;		/* a resync is needed */
+	bool differs;		/* a marked block was found to differ */
 	bool unsettled;		/* a read has failed or differed in this pass */
 	u8 repeats;		/* passes repeated because of @unsettled */
 	bool served;		/* the read of drbd_probe_source() succeeded */
@@ -360,11 +360,11 @@ struct drbd_resync {
 	/* a request was canceled or could not be allocated */
 	bool unsuccessful;
 	bool csums;		/* target: this is a checksum-based resync */
-	/* target: the source does not get all writes of a Primary */
+	/* target: the source has had a Primary whose writes we may not get */
 	bool unstable;
 	bool crashed_source;	/* target: the source is a crashed Primary */
 	/* source: the target reported the end before we had started */
-	bool remember;
+	bool end_seen;
 	/* we have been the source of the peer, and no target since */
 	bool was_source;
 	/*
@@ -377,7 +377,7 @@ struct drbd_resync {
 	u64 start_uuid;		/* our current UUID at the start */
 	/* time of the last bitmap writeout, in jiffies */
 	unsigned long written;
-	/* state of receiving the peer's bitmap; owned by the receiver */
+	/* position in the peer's bitmap; private to the receiver */
 	struct drbd_bm_xfer rx;
 	bool rx_open; /* part of the peer's bitmap has been received */
 	/* all of it has been received, the resync has not started */
@@ -385,7 +385,7 @@ struct drbd_resync {
 	bool exchanged;		/* we became the source from WFBitMapS */
 	struct drbd_online_verify verify;
 	struct drbd_recheck recheck;
-	/* the peer sent P_OUT_OF_SYNC: where bits are set, its data is newer */
+	/* the peer sent P_OUT_OF_SYNC: where bits are set, we lack its data */
 	bool lacks;
 	u32 oos_queued;		/* source: P_OUT_OF_SYNC not yet sent */
 	bool uuids_due;		/* our UUIDs are to follow the last of those */
@@ -411,8 +411,8 @@ struct drbd_resync {
  * @receiver: thread that connects and receives, or NULL; set under the state
  *   lock
  * @receiver_done: completed when @receiver exits
- * @link: negotiated protocol parameters; the receiver sets version and
- *   features before @out is up
+ * @link: negotiated protocol parameters.
+ *   The receiver sets version and features before @out is up.
  * @ping_work: sends P_PING
  * @pong_work: sends P_PING_ACK
  * @probe_work: pings the peer unless it replies to a PREPARE first
@@ -426,16 +426,17 @@ struct drbd_resync {
  * @read_ahead: of the data stream; private to the receiver
  * @control: partially received control stream packet
  * @control_len: valid bytes in @control
- * @reconcile: reconciliation state; protected by the state lock
+ * @reconcile: gaps is private to the receiver, the rest is under the state lock
  * @hs: handshake result; written under &drbd_cluster.mutex or the state lock
  * @handshakes: handshake attempts since the last Connected or "connect"
- * @connect_work: attempts to connect, or checks an attach with an 8.4 peer
+ * @connect_work: initiates the connect transaction.
+ *   With an 8.4 peer, it runs drbd_84_check_attach() instead.
  * @fence_work: fences the peer after it was lost
- * @connects: number of times we became Connected; protected by the state lock
+ * @connects: number of committed connects; protected by the state lock
  * @fenced: @connects when fencing was last considered; protected by the state
  *   lock
- * @outdated_members: members and fenced nodes that had an Outdated disk when
- *   the peer was lost; protected by the state lock
+ * @outdated_members: Outdated peers when this one was lost, other than those
+ *   that had left the cluster without being fenced; protected by the state lock
  * @out: send side state
  * @in: receive side state
  * @integrity: data-integrity-alg for received data, or NULL; valid from the
@@ -500,9 +501,8 @@ struct drbd_connection {
  * @conf: options; written with &drbd_resource.conf and the state lock held
  *   (for "bitmap", &drbd_resource.admin may replace the former)
  * @debugfs: debugfs directory
- * @compare: held from a UUID comparison while Connected until the resulting
- *   state change
- * @state_mutex: held while a state, size or UUID packet is built and sent
+ * @compare: held from a UUID comparison while Connected to its state change
+ * @state_mutex: orders P_STATE with the UUID, size and resync state packets
  *
  * The remaining members are protected by the state lock.
  *
@@ -510,7 +510,7 @@ struct drbd_connection {
  * @uuids_valid: @uuids is valid
  * @told: UUIDs last sent to the peer
  * @told_valid: @told is valid
- * @attach_untold: either side began to attach since @told was sent
+ * @attach_untold: the peer began to attach since @told was sent
  * @told_disk: our disk state in the last P_STATE, set before that is sent;
  *   written under @state_mutex instead
  * @sent_disk: the same, but set once no write can overtake the P_STATE
@@ -524,7 +524,7 @@ struct drbd_connection {
  * @reannounced: P_SYNC_PARAM came since that P_STATE, while not Off
  * @sizes: last P_SIZES received from the peer
  * @sizes_valid: @sizes was received on this connection
- * @sizes_count: number of its P_SIZES that have been acted on
+ * @sizes_asked: drbd_resize_ask_84() waits for the reply to its P_SIZES
  * @told_d_size: d_size of the last P_SIZES sent
  * @told_c_size: c_size of the last P_SIZES sent
  * @size_retries: handshakes repeated on this connection because of sizes
@@ -534,14 +534,15 @@ struct drbd_connection {
  * @claim_later: ask drbd_uuid_claims_newer() again once the peer is stable
  * @no_claim: handshake: our bits for the peer are left to a recheck
  * @catches_up: the resync from the peer is a reconciliation resync
- * @unreconciled: another volume prevented reconciliation after losing a Primary
+ * @unreconciled: we would have been the source of a reconciliation, but another
+ *   volume prevented it
  * @detect_due: check for resyncs that finished while the peer was disconnected
  * @consider_resync: compare UUIDs when the peer's state arrives
- * @degraded: the peer was already lost before we, then Primary, restarted
+ * @degraded: the device was in use without this peer before our restart
  * @ahead_of: our current UUID when the peer's last P_CURRENT_UUID arrived, if
  *   that had an unknown UUID and no P_STATE has said Primary since; else 0
  * @missed: handshake: which side missed the end of a resync
- * @hs_state: handshake: the peer's state has arrived
+ * @hs_state: handshake: the peer's state is evaluated, and @hs is valid
  * @hs_uuids: handshake: the peer's UUIDs have arrived
  * @hs_outdate: handshake: our disk becomes Outdated on commit
  * @hs_superseded: handshake: the peer has newer data; valid until the next
@@ -549,11 +550,11 @@ struct drbd_connection {
  * @notified: handshake: the DRBD_HS_* notices whose helpers have run since the
  *   connection was last Connected or StandAlone
  * @logged: resync strategy last logged
- * @hs_disk: handshake: the peer's disk state
+ * @hs_disk: handshake: the peer's disk state to apply on commit
  * @hs: handshake: result of the UUID comparison
  * @lost: handshake: the Primaries that either side has lost
  * @congested: written to while congested; for drbd_ahead_work()
- * @ahead: the last thing sent to the peer was sent in Ahead mode
+ * @ahead: the last write was sent as P_OUT_OF_SYNC in Ahead mode
  * @sent: sectors sent on this connection
  * @received: sectors received on this connection
  * @pending: application requests awaiting the peer's reply
@@ -568,7 +569,7 @@ struct drbd_peer_device {
 	struct drbd_peer_device_conf conf;
 	struct dentry *debugfs;
 	struct mutex compare; /* UUID comparison while Connected */
-	struct mutex state_mutex; /* orders P_STATE and the bitmap */
+	struct mutex state_mutex; /* orders the packets about our volume */
 	struct drbd_peer_uuids uuids;
 	bool uuids_valid;
 	struct drbd_uuids_sent told;
@@ -585,7 +586,7 @@ struct drbd_peer_device {
 	bool reannounced;
 	struct drbd_wire_sizes sizes;
 	bool sizes_valid;
-	unsigned int sizes_count;
+	bool sizes_asked;
 	u64 told_d_size;
 	u64 told_c_size;
 	unsigned int size_retries;

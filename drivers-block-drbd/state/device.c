@@ -21,7 +21,7 @@ void drbd_device_free_rcu(struct rcu_head *rcu)
 	kfree(dev);
 }
 
-/* Free the minor number of @dev for another device, unless that is done. */
+/* Free the minor number of @dev for reuse. May be called more than once. */
 void drbd_minor_remove(struct drbd_device *dev)
 {
 	if (xa_load(&minors, dev->minor) == dev)
@@ -141,7 +141,7 @@ unsigned int drbd_device_direct_reads(struct drbd_device *dev)
 	return n;
 }
 
-/* Like drbd_device_sectors(), without resync and verify. */
+/* The part of drbd_device_sectors() that is due to applications */
 u64 drbd_device_app_sectors(struct drbd_device *dev, int rw)
 {
 	u64 sectors = dev->sectors[rw];

@@ -3,7 +3,7 @@
  * Devices: the volumes of a resource
  *
  * Devices are created and unregistered by admin commands. Each opener holds a
- * reference. The minor number stays reserved until the last one is dropped.
+ * reference, and keeps the minor number from being reused.
  */
 #ifndef DRBD_DEVICE_H
 #define DRBD_DEVICE_H
@@ -112,9 +112,9 @@ struct drbd_read_counters {
  * @exposed: data generation started while diskless [S]
  * @exposed_later: UUID to expose when the two-phase commit ends, or 0 [S]
  * @seen_by_peer: newer current UUID that a diskless peer has exposed, or 0 [S]
- * @generation: held until a new current UUID is on disk and sent to the peers;
- *   also taken to keep the current UUID from changing
- * @generating: a new current UUID is not yet on disk and sent [S]
+ * @generation: held during a rotation of the current UUID; also taken to keep
+ *   that UUID from changing
+ * @generating: a rotation is in progress [S]
  * @sb: the rest of the superblock [S]
  * @md_dirty: the superblock needs writing [S]
  * @md_changes: counts changes of the metadata flags [S]
@@ -136,7 +136,7 @@ struct drbd_read_counters {
  * @ready: writes that no longer wait for a conflicting request [S]
  * @deferred: lockless stack of bios that are left to @ready_work
  * @gathering: batches for which unplugged writes still go to @deferred
- * @ready_work: starts the bios that drbd_submit_bio() could not
+ * @ready_work: starts the bios that could not be started at once
  * @unblock_work: starts the writes on @ready
  * @discards: requests whose submission sleeps, such as discards [S]
  * @discard_work: processes @discards
@@ -148,8 +148,8 @@ struct drbd_read_counters {
  * @orphaned: peers that may lack writes of a lost Primary [S]
  * @write_failed: peers that may differ in a write that has failed here [S]
  * @synced: peers that need a resync from us despite an equal current UUID: they
- *   may lack data that we got by resync or wrote as Primary, or a recheck (see
- *   &struct drbd_recheck) has found a difference [S]
+ *   may lack data that we got by resync or wrote as Primary [S]
+ *   Also those for which a &struct drbd_recheck has found a difference.
  * @relays: consecutive resyncs as target that added to @synced; limited, or a
  *   ring of nodes would pass on the same writes forever [S]
  * @left_out: in-sync peers that a P_PEER_ACK omitted since the last new current
@@ -158,18 +158,18 @@ struct drbd_read_counters {
  *   so ignore them in peer acks until they resync from us or are in sync [S]
  * @doubted: disconnected nodes that a third node may have made UpToDate without
  *   our knowledge; quorum does not rely on them being Outdated [S]
- * @settled: peers that we told to resync from us on becoming stable, see
- *   drbd_uuid_claims_newer() [S]
+ * @settled: peers to which our UUIDs claim newer data, so that a comparison
+ *   starts a resync although the current UUIDs are equal [S]
  * @ask_work: requests a resync that neither side has started
  * @asked: attempts of @ask_work since the disk was last good [S]
  * @outdated: the admin has asked for the disk to be Outdated
- * @last_good: current UUID when the disk ceased to be Consistent or better [S]
+ * @last_good: current UUID when the disk fell below Consistent, or else 0 [S]
  * @rivals: this node, and those that drbd_disk_is_newest() compares it with;
  *   0 once one of them may have newer data than @last_good [S]
  * @blank: peers that have stayed connected with freshly created metadata since
  *   our disk was last Consistent or better [S]
- * @partial: by node id, a bitmap UUID for which its slot lacks bits; see
- *   drbd_bm_mark_partial_nodes() [S]
+ * @partial: by node id, the bitmap UUID for which drbd_bm_mark_partial_nodes()
+ *   has last marked its slot [S]
  * @suspended: nesting count of internal suspensions, which block admission [S]
  * @read_left: peers not yet used in this round of remote reads [S]
  * @read_toggle: alternates local and remote reads for round-robin [S]
@@ -177,9 +177,10 @@ struct drbd_read_counters {
  * @bm_lock: protects @bm
  * @bm_size: held for reading to iterate over @bm, for writing to resize it
  * @resizing: serializes size changes; long hold times
+ * @former_size: capacity before the last size change; written under @resizing
  * @resize_in_doubt: we agreed to a resize that others may have applied [S]
- * @bm_sending: mask of bitmap slots being sent to a peer, in which no bits are
- *   cleared; protected by @bm_lock
+ * @bm_sending: mask of bitmap slots being sent to a peer, in which
+ *   drbd_oos_update_by() clears no bits; protected by @bm_lock
  * @bits_set: counts updates that set bits which the activity log does not cover
  *   and which drbd_bitmap_write() has to flush
  * @bits_saved: @bits_set when the whole bitmap was last on stable storage
@@ -279,6 +280,7 @@ struct drbd_device {
 	spinlock_t bm_lock; /* the bitmap */
 	struct rw_semaphore bm_size;
 	struct mutex resizing; /* changes of the size */
+	u64 former_size;
 	bool resize_in_doubt;
 	u32 bm_sending;
 	atomic_t bits_set;

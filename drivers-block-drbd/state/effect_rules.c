@@ -3,11 +3,10 @@
  * Effects of a state change
  *
  * Some effects cannot be left to the worker, because a write could slip in
- * first. After losing a peer, the current UUID must be rotated before the next
- * write is admitted; requests for a reconnected peer must be queued before the
- * sender picks up newer ones. The stage_*() functions derive these immediate
- * effects under the state lock, once the change is certain. They update
- * auxiliary state and metadata flags, and list everything else for the caller.
+ * first. After losing a peer, for example, the current UUID must be rotated
+ * before the next write is admitted. The stage_*() functions derive these
+ * immediate effects under the state lock, once the change is certain. They
+ * update auxiliary state and metadata flags, and list the rest for the caller.
  * The second half of this file lists the deferred effects.
  */
 
@@ -55,7 +54,7 @@ static bool state_demotes(const struct drbd_state_vector *s)
 	       s->new.role == DRBD_ROLE_SECONDARY;
 }
 
-/* Disconnected peers may have missed writes of this Primary. */
+/* Disconnected peers may have missed writes, and have a handshake to come. */
 static u64 disconnected_nodes(const struct drbd_state_vector *s)
 {
 	u64 nodes = 0;
@@ -182,7 +181,7 @@ static bool peer_wants_new_uuid(const struct drbd_state_vector *s,
 	    (peer_passed_on_error(pd) || peer_distrusted(&s->dev[d], pd)) &&
 	    drbd_state_has_good_data(s, d, DRBD_NEW))
 		return true;
-	/* An 8.4 peer stays UpToDate until it gets our reply to its request. */
+	/* An 8.4 peer stays UpToDate until we acknowledge its invalidate. */
 	if (primary && drbd_state_conn_is_84(&s->conn[c]) &&
 	    pd->old.repl == DRBD_R_ESTABLISHED &&
 	    pd->new.repl == DRBD_R_STARTING_SYNC_S)
@@ -196,8 +195,8 @@ static bool peer_wants_new_uuid(const struct drbd_state_vector *s,
 }
 
 /*
- * The disk may have the generation of an absent node: that of another Primary
- * after a resync, or the old one if the last rotation has reached no disk.
+ * A disk that becomes UpToDate may share its UUID with an absent node: it may
+ * have resynced from another Primary, or the last rotation reached no disk.
  */
 static bool own_disk_recovers(const struct drbd_state_vector *s, unsigned int d)
 {
@@ -287,7 +286,8 @@ static void stage_dev(struct drbd_state_vector *s, unsigned int d,
 /*
  * A node that stays Primary created the latest data generation itself. The UUID
  * last reported by a peer that stayed connected may predate it. With a second
- * Primary, that is only certain if the peer lacks the UUID of the local disk.
+ * Primary, that UUID may also be newer. It is not if the peer lacks the exposed
+ * UUID (@pd->lags) and that is the one of the local disk.
  */
 static bool peer_uuid_may_be_stale(const struct drbd_state_vector *s,
 				   unsigned int d, unsigned int c)
@@ -350,7 +350,7 @@ static bool becomes_target(const struct drbd_state_pd *pd)
 	       !drbd_repl_is_target(pd->old.repl);
 }
 
-/* No flush ack was expected from this source, but it may have got writes. */
+/* It gets writes from now on, but earlier flush rounds have left it out. */
 static bool sync_source_becomes_up_to_date(const struct drbd_state_pd *pd)
 {
 	return drbd_repl_is_target(pd->new.repl) &&
@@ -390,7 +390,7 @@ bool drbd_state_starts_flush_round(const struct drbd_state_vector *s,
 		if (s->conn[c].old.peer_role == DRBD_ROLE_UNKNOWN &&
 		    s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY)
 			primary_comes = true;
-		/* A source replicates no writes until it has started. */
+		/* Its first writes may precede its change to SyncSource. */
 		if (s->conn[c].old.peer_role == DRBD_ROLE_SECONDARY &&
 		    s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY &&
 		    drbd_repl_is_target(pd->new.repl))
@@ -530,6 +530,10 @@ static void stage_pd(const struct drbd_state_vector *s, unsigned int d,
 		effect_append(list, DRBD_DO_CANCEL_FLUSH_WAIT, volume, node, 0);
 	if (old == new)
 		return;
+	/*
+	 * The steps belong to one attempt to start a resync. Forget them when
+	 * an attempt begins, and when it has succeeded and needs them no more.
+	 */
 	if (new == DRBD_R_WF_BITMAP_S || new == DRBD_R_WF_BITMAP_T ||
 	    new == DRBD_R_STARTING_SYNC_S || new == DRBD_R_STARTING_SYNC_T ||
 	    (old == DRBD_R_ESTABLISHED &&
@@ -642,10 +646,7 @@ static bool frozen_io_fails(const struct drbd_state_vector *s)
 	return false;
 }
 
-/*
- * Decide what happens to frozen requests. Those for a reconnected peer are
- * resent, except on the volumes that get a resync.
- */
+/* Decide what happens to frozen requests. */
 static void stage_frozen_requests(const struct drbd_state_vector *s,
 				  struct drbd_effects *list)
 {
@@ -735,14 +736,10 @@ void drbd_state_immediate_effects(struct drbd_state_vector *s,
  *
  * Order matters. UUIDs are sent before the state that relies on them, or a
  * diskless peer would distrust it. A bitmap slot is cleared before anything is
- * sent about it. The local-io-error helper, which may reset the node, runs
- * before the peers are told of the failed disk.
+ * sent about it.
  */
 
-/*
- * Iteration context. Resource steps have no dev, conn or pd, device steps no
- * conn or pd, connection steps no dev or pd.
- */
+/* Iteration context; dev, conn and pd are NULL where they do not apply. */
 struct after_ctx {
 	const struct drbd_state_vector *s;
 	const struct drbd_state_dev *dev;
@@ -782,7 +779,13 @@ static bool peer_established(const struct drbd_state_pd *pd)
 	return pd->new.repl >= DRBD_R_ESTABLISHED;
 }
 
-/* Equal current UUIDs mean that there is nothing to resync. */
+/*
+ * The UUIDs are equal, and the comparison has started no resync. The effect
+ * keeps the bits, which a reconciliation may yet need, unless the whole slot is
+ * known to mark no write: only online verify has set bits in it, or the peer is
+ * known to have got the data from another node. That is noted for each slot, in
+ * memory, until the next bit is set. After an attach, all bits count as writes.
+ */
 static void after_clear_bitmap(const struct after_ctx *at)
 {
 	const struct drbd_state_pd *pd = at->pd;
@@ -837,7 +840,7 @@ static bool exposes_newer(const struct after_ctx *at)
 	return false;
 }
 
-/* The UUIDs of a Secondary name its Primaries; is one of those gone? */
+/* The UUID packet of a Secondary lists its Primary peers; is one gone? */
 static bool primary_neighbor_gone(const struct drbd_state_vector *s)
 {
 	unsigned int c;
@@ -864,7 +867,10 @@ static void after_send_uuids(const struct after_ctx *at)
 		after_add(at, DRBD_DO_SEND_UUIDS);
 }
 
-/* A Primary has no UpToDate data now, but had it or was not Primary. */
+/*
+ * A Primary has no UpToDate data now, but had it or was not Primary. As in DRBD
+ * 9, the helper is called once for each peer.
+ */
 static void after_data_lost(const struct after_ctx *at)
 {
 	const struct drbd_state_vector *s = at->s;
@@ -950,22 +956,6 @@ static bool suspension_changed(const struct after_ctx *at)
 	       old->resync_susp_max_parallel != new->resync_susp_max_parallel;
 }
 
-/* The resync was unnecessary: this node and another peer become UpToDate. */
-static bool resync_skipped(const struct after_ctx *at)
-{
-	const struct drbd_state_pd *pd;
-
-	if (at->dev->old.disk != DRBD_D_INCONSISTENT ||
-	    at->dev->new.disk != DRBD_D_UP_TO_DATE)
-		return false;
-	drbd_state_for_each_pd(at->s, at->d, pd) {
-		if (pd != at->pd && pd->old.disk == DRBD_D_INCONSISTENT &&
-		    pd->new.disk == DRBD_D_UP_TO_DATE)
-			return true;
-	}
-	return false;
-}
-
 static bool must_send_state(const struct after_ctx *at)
 {
 	const struct drbd_pd_vals *old = &at->pd->old, *new = &at->pd->new;
@@ -990,13 +980,16 @@ static bool must_send_state(const struct after_ctx *at)
 	/* The VerifyT side does not know where the verify stops. */
 	if (any_ends_as_target(at) || any_repl_ends(at, DRBD_R_VERIFY_S))
 		return true;
-	/* Peers learn of an attach only when it has succeeded. */
+	/*
+	 * Peers learn of an attach only when it has succeeded, and of a disk
+	 * that is forced to UpToDate from the two-phase commit.
+	 */
 	if (dev->old.disk != dev->new.disk &&
 	    dev->new.disk != DRBD_D_ATTACHING &&
 	    !(at->flags & DRBD_CHG_FORCE_UP_TO_DATE))
 		return true;
-	return (dev->old.have_quorum != dev->new.have_quorum &&
-		dev->new.disk >= DRBD_D_INCONSISTENT) || resync_skipped(at);
+	return dev->old.have_quorum != dev->new.have_quorum &&
+	       dev->new.disk >= DRBD_D_INCONSISTENT;
 }
 
 /* after_disk_failed() and after_diskless() send P_STATE in these cases. */
@@ -1019,7 +1012,7 @@ static void after_send_state(const struct after_ctx *at)
 
 /*
  * A Primary without a good disk assumes that a sync target ends up with its new
- * UUID, and ignores what it reports while Inconsistent; see drbd_uuid_store().
+ * UUID, and ignores the UUIDs that the target reports while Inconsistent.
  * If the resync only ends in Outdated, tell it the actual UUID.
  */
 static void after_missed_new_uuid(const struct after_ctx *at)
@@ -1031,9 +1024,11 @@ static void after_missed_new_uuid(const struct after_ctx *at)
 }
 
 /*
- * Both nodes have the same data and neither is UpToDate. If one of them is a
- * crashed Primary, each UUID comparison would start an empty resync, forever.
- * As it ignores disk states, it could also outdate the last Consistent disk.
+ * Neither disk is UpToDate, and both have the same current UUID. The comparison
+ * that DRBD_EFFECT_GOT_STABLE prompts would make a crashed Primary the source,
+ * whatever its disk state. Without bits, that starts one empty resync after the
+ * other. With bits and unequal disk states, an Outdated disk could overwrite
+ * the last Consistent one. The bits stay until one of the two is UpToDate.
  */
 static bool comparison_is_futile(const struct after_ctx *at)
 {
@@ -1162,7 +1157,7 @@ static void after_disk_failed(const struct after_ctx *at)
 		return;
 	if (fails && at->dev->call_local_io_error)
 		after_add(at, DRBD_DO_HELPER_IO_ERROR);
-	/* A peer that has refused the attach would disconnect. */
+	/* Peers know of no Attaching disk, and might disconnect over it. */
 	if (at->dev->old.disk != DRBD_D_ATTACHING)
 		after_broadcast_state(at);
 	after_add(at, DRBD_DO_WRITE_BITMAP);
@@ -1170,6 +1165,7 @@ static void after_disk_failed(const struct after_ctx *at)
 	after_add(at, DRBD_DO_PUT_DISK);
 }
 
+/* The disk is gone, has passed on an I/O error, or needs a sync source. */
 static void after_diskless(const struct after_ctx *at)
 {
 	if (disk_enters(at, DRBD_D_DISKLESS)) {
@@ -1284,7 +1280,7 @@ static void after_fencing_ended(const struct after_ctx *top)
 	after_add(&at, DRBD_DO_CLEAR_SUSP_FEN);
 }
 
-/* Call unfence-peer once all disks on both nodes have become UpToDate. */
+/* Call unfence-peer when a peer's disk is the last to become UpToDate. */
 static void after_unfence_peer(const struct after_ctx *at)
 {
 	bool all = at->s->ndev, changed = false;
@@ -1345,8 +1341,8 @@ static bool diskless_primary_loses_vote(const struct drbd_state_vector *s,
 
 /*
  * A disk may become UpToDate, or members that are not directly connected may
- * have to be outdated. Or the transaction has to follow the P_STATE that
- * reports a loss of quorum; see twopc_vote_too_early().
+ * have to be outdated. Or a diskless Primary has to see the P_STATE with our
+ * loss of quorum before it resumes I/O, which a transaction after it ensures.
  */
 static bool needs_lost_peer_twopc(const struct drbd_state_vector *s)
 {
@@ -1432,6 +1428,8 @@ void drbd_state_deferred_effects(const struct drbd_state_vector *s,
 		after_steps_per_peer(&at, bitmap_steps,
 				     ARRAY_SIZE(bitmap_steps));
 		after_steps_per_peer(&at, pd_steps, ARRAY_SIZE(pd_steps));
+		if (!s->nconn)
+			after_data_lost(&at);
 		for (i = 0; i < ARRAY_SIZE(dev_steps); i++)
 			dev_steps[i](&at);
 	}

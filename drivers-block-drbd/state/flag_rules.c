@@ -8,8 +8,8 @@
  *   A failing or detaching disk keeps them, but loses WAS_UP_TO_DATE if a
  *   Primary continues with the data of an UpToDate peer.
  * - PRIMARY_IND means that local or peer writes may have been in flight, so the
- *   activity log must be applied. CRASHED_PRIMARY means that they were local.
- *   Confusing the two loses data or causes a needless resync.
+ *   activity log must be applied. CRASHED_PRIMARY means that this node was
+ *   Primary then. Confusing the two loses data or causes a needless resync.
  * - AL_CLEAN is set by drbdmeta and cleared as soon as the disk is attached.
  */
 
@@ -99,7 +99,7 @@ static u32 md_primary_flags(u32 flags, const struct drbd_state_vector *s,
 
 /*
  * The flags of device @d in the new state. They do not change without a disk or
- * while Negotiating. DRBD_MDF_AL_DISABLED is managed elsewhere.
+ * while Negotiating. DRBD_MDF_AL_DISABLED is left as it is.
  */
 u32 drbd_md_device_flags(const struct drbd_state_vector *s, unsigned int d)
 {

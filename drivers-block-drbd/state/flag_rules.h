@@ -14,11 +14,18 @@
 /* writes may be in flight, also from a peer: drbdmeta must apply the log */
 #define DRBD_MDF_PRIMARY_IND		BIT(1)
 #define DRBD_MDF_WAS_UP_TO_DATE		BIT(4)
-/* this node is Primary, or has crashed as one and not resynced since */
+/*
+ * this node is Primary, or has crashed as one and not resynced since; after a
+ * crash, it causes a resync even if the current UUIDs are equal
+ */
 #define DRBD_MDF_CRASHED_PRIMARY	BIT(6)
+/* drbdmeta has applied the log; an attach is refused without it */
 #define DRBD_MDF_AL_CLEAN		BIT(7)
+/* the activity log is off, so a crash takes a full resync */
 #define DRBD_MDF_AL_DISABLED		BIT(8)
+/* preserves &drbd_dev_vals.primary_lost_quorum */
 #define DRBD_MDF_PRIMARY_LOST_QUORUM	BIT(9)
+/* a node that had quorum as the only member keeps it after a restart */
 #define DRBD_MDF_HAVE_QUORUM		BIT(10)
 
 /* Device flags of version 8 that are peer flags in version 9 */
@@ -27,17 +34,31 @@
 #define DRBD_MDF_V08_PEER_OUT_DATED	BIT(5)
 
 /* Peer flags */
+/*
+ * after a crash: the peer may have been the sync source, so its bits are added
+ * to the other slots of an Inconsistent disk; without it, drbdadm may wait less
+ * long for the peer (degr-wfc-timeout)
+ */
 #define DRBD_MDF_PEER_CONNECTED		BIT(0)
+/*
+ * or Inconsistent; while it is absent, it is assumed not to have newer data,
+ * both for quorum and for making this disk UpToDate
+ */
 #define DRBD_MDF_PEER_OUTDATED		BIT(1)
+/* has a fencing policy, so its absence can keep this disk from UpToDate */
 #define DRBD_MDF_PEER_FENCING		BIT(2)
-#define DRBD_MDF_PEER_FULL_SYNC		BIT(3)
+#define DRBD_MDF_PEER_FULL_SYNC		BIT(3)	/* set all bits on attach */
+/* was seen with a disk, so it may have newer data even if it is Diskless now */
 #define DRBD_MDF_PEER_DEVICE_SEEN	BIT(4)
+/* the node id is in use, so it counts for quorum even without a slot */
 #define DRBD_MDF_NODE_EXISTS		BIT(16)
-/* the node has a bitmap slot; derived on attach, never in struct drbd_sb */
+/* the node has a bitmap slot; only in memory, derived on attach */
 #define DRBD_MDF_HAVE_BITMAP		BIT(31)
 /*
- * The same bit on disk; see &drbd_sb.complete. DRBD 9.3 clears it in each
- * superblock that it writes, so unlike a new flag, it cannot become stale.
+ * On disk, the same bit says that the node's bitmap slot marks every block that
+ * has changed since its bitmap UUID: no resync has cleared any of these bits.
+ * DRBD 9.3 clears this bit in each superblock that it writes, so unlike a new
+ * flag, it cannot become stale.
  */
 #define DRBD_MDF_PEER_COMPLETE		DRBD_MDF_HAVE_BITMAP
 

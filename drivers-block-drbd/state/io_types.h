@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Types of io/ that resources, devices and connections embed
+ * Types of io/ that are also available to the layers below it
  */
 #ifndef DRBD_IO_TYPES_H
 #define DRBD_IO_TYPES_H
@@ -35,6 +35,7 @@ struct drbd_epoch {
 /* The newest write whose P_PEER_ACK is held back */
 struct drbd_peer_ack {
 	bool pending;	/* there is such a write */
+	int volume;	/* its volume */
 	u64 nodes;	/* mask of the node ids that have it */
 	u64 sent;	/* mask of the peers that it was sent to */
 	u64 dagtag;	/* its dagtag */
@@ -64,7 +65,7 @@ enum drbd_request_event {
 	DRBD_REQ_EV_NET_WRITE_C,
 	DRBD_REQ_EV_NET_OUT_OF_SYNC,	/* the peer gets P_OUT_OF_SYNC */
 	DRBD_REQ_EV_READY,		/* the sender may take it */
-	/* an empty flush that an UpToDate peer covers */
+	/* an empty flush; this UpToDate peer flushes at the barrier anyway */
 	DRBD_REQ_EV_FLUSH_COVERED,
 	/* the peer knows already, nothing to send */
 	DRBD_REQ_EV_OUT_OF_SYNC_SKIP,
@@ -84,17 +85,24 @@ enum drbd_request_event {
 	/* covered by a valid P_BARRIER_ACK or P_CONFIRM_STABLE */
 	DRBD_REQ_EV_BARRIER_ACK,
 	DRBD_REQ_EV_CONN_LOST,
+	/*
+	 * likewise, but I/O is suspended, so unconfirmed writes may be resent
+	 */
 	DRBD_REQ_EV_CONN_LOST_SUSPENDED,
 	/* a suspended request will not be resent to the peer */
 	DRBD_REQ_EV_SUSPEND_CANCEL,
-	/* the same peer instance is back and needs no resync */
+	/* the peer is back, has not rebooted and needs no resync */
 	DRBD_REQ_EV_RESEND,
 	DRBD_REQ_EV_COMPLETION_RESUME,	/* I/O is resumed */
-	/* a peer confirmed the new data generation */
+	/*
+	 * all connected UpToDate peers with protocol C have the new data
+	 * generation, or else all held writes, on stable storage; ends the hold
+	 * that an ack began
+	 */
 	DRBD_REQ_EV_GENERATION_CONFIRMED,
 	/* retry as a new request, before it was submitted */
 	DRBD_REQ_EV_POSTPONE,
-	/* a write of the peer overwrites it: to be started over */
+	/* a concurrent write of an 8.4 Primary overwrites it; repeat it */
 	DRBD_REQ_EV_REPEAT,
 	DRBD_REQ_EV_SUBMITTED,		/* handed to the disk and all peers */
 	DRBD_REQ_EV_OLDER_SETTLED,	/* the previous write is settled */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Types of meta/ that resources, devices and connections embed
+ * Metadata definitions that the objects and their reported state need
  */
 #ifndef DRBD_META_TYPES_H
 #define DRBD_META_TYPES_H
@@ -115,11 +115,7 @@ struct drbd_exposed_uuid {
 	u64 released;	/* the newest of them when held writes were released */
 	u32 epoch;	/* first epoch of this generation */
 	u32 held;	/* first epoch of the oldest unconfirmed generation */
-	/*
-	 * not all relevant peers are known to have data of this generation;
-	 * publish after @marks
-	 */
-	bool unconfirmed;
+	bool unconfirmed;	/* see drbd_diskless_confirm() */
 	u64 marks;	/* mask of the peers that have not confirmed it */
 	/* the generation started here, until a write in it succeeds */
 	u64 unused;
@@ -129,10 +125,7 @@ struct drbd_exposed_uuid {
 	u64 last_used;
 	/* UUID last created here; 0 once a node in @absent may have it */
 	u64 newest;
-	/*
-	 * mask of the peers that were left behind with an older UUID than
-	 * @newest
-	 */
+	/* mask of the peers that were left behind by @newest */
 	u64 absent;
 	/* by node id, a predecessor to send in the handshake instead, or 0 */
 	u64 offers[DRBD_NODES];
@@ -174,8 +167,8 @@ struct drbd_sb {
 	u64 current_uuid;
 	u64 members;		/* nodes of the partition that had quorum */
 	/*
-	 * nodes whose slots had all changes since their bitmap UUIDs when the
-	 * disk was detached; 0 while it is in use
+	 * nodes with DRBD_MDF_PEER_COMPLETE on disk; only set in the superblock
+	 * that a detach writes, and 0 while the disk is in use
 	 */
 	u64 complete;
 	u64 device_uuid;	/* set by user space, not interpreted */
@@ -202,15 +195,16 @@ struct drbd_uuid_slot {
 		/* if @uuid is set: the resource's dagtag at that time */
 		u64 dagtag;
 		/*
-		 * otherwise: 0, or the last generation that the node has
-		 * confirmed, until it confirms the current one. Other DRBD
-		 * versions write 0 here, and ignore it on attach.
+		 * otherwise: 0, or until the node confirms that it has stored
+		 * the current UUID, the last one that it did confirm. Other
+		 * DRBD versions write 0 here, and ignore it on attach.
 		 */
 		u64 confirmed;
 	};
 	/*
 	 * per-peer metadata flags; only DRBD_MDF_HAVE_BITMAP and
 	 * DRBD_MDF_NODE_EXISTS are interpreted
+	 * (and DRBD_MDF_PEER_FULL_SYNC by uuid_copy_slot())
 	 */
 	u32 flags;
 	int bitmap_index;	/* its slot in the on-disk bitmap, -1 if none */
@@ -222,8 +216,8 @@ struct drbd_uuids {
 	/* identifies the data last exposed to applications; not persistent */
 	u64 exposed;
 	/*
-	 * @current_uuid at the last attach, reconnect or forget-peer; other
-	 * nodes may have resynced that generation without our knowledge
+	 * @current_uuid at the last time, such as the attach, when we may have
+	 * missed a peer's report that it has resynced an absent node
 	 */
 	u64 attached;
 	/*
@@ -231,7 +225,7 @@ struct drbd_uuids {
 	 * have it, so it enters the history with the next @current_uuid
 	 */
 	u64 abandoned;
-	/* node that made @current_uuid, to break ties; node 0 if unknown */
+	/* node whose rotation led to @current_uuid, for ties; 0 if unknown */
 	int creator;
 	int self;		/* local node id */
 	int max_peers;		/* number of slots in the on-disk bitmap */
@@ -245,10 +239,7 @@ struct drbd_peer_uuids {
 	u64 current_uuid; /* its current UUID, or that of its sync source */
 	u64 dirty_bits;	/* number of out-of-sync bits for the receiver */
 	u64 flags;	/* DRBD_UUID_FLAG_* */
-	/*
-	 * nodes without a connection to a Primary ("weak"); if the data of the
-	 * sender is still changing, the nodes that it gets the changes from
-	 */
+	/* the weak nodes, the Primary neighbors of an unstable sender, or 0 */
 	u64 node_mask;
 	u64 bitmap_mask; /* node ids for which @bitmap is valid */
 	/* bitmap UUIDs by node id, DRBD_UUID_UNKNOWN where not known */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Calls from the lower layers to netlink events and debugfs
+ * Reporting changes of objects to user space
  */
 #ifndef DRBD_OBSERVER_H
 #define DRBD_OBSERVER_H
@@ -14,8 +14,7 @@ struct drbd_state_vector;
 
 /* The type of an event. The values are ABI of the family "drbd". */
 enum drbd_event_action {
-	/* part of the initial state dump; used only by the dialects */
-	DRBD_EVENT_EXISTS = 0,
+	DRBD_EVENT_EXISTS = 0,		/* in the dump of the initial state */
 	DRBD_EVENT_CREATE = 1,
 	DRBD_EVENT_CHANGE = 2,		/* state or statistics changed */
 	DRBD_EVENT_DESTROY = 3,
@@ -24,7 +23,7 @@ enum drbd_event_action {
 	DRBD_EVENT_RENAME = 6,		/* a resource is about to be renamed */
 };
 
-/* Reports changes to user space; implemented in netlink/events.c. */
+/* Reports changes to user space */
 struct drbd_event_ops {
 	void (*state_change)(struct drbd_resource *res,
 			     const struct drbd_state_vector *snap);

@@ -5,6 +5,7 @@
 
 #include <linux/array_size.h>
 #include <linux/bits.h>
+#include <linux/build_bug.h>
 #include <linux/ctype.h>
 #include <linux/errno.h>
 #include <linux/kernel.h>
@@ -84,7 +85,7 @@ static const struct drbd_result ret_descs[] = {
 	ROW(PATH_COLLISION, EEXIST, NONE, "path collides with another connection"),
 };
 
-/* Returns false for success and for state change results. */
+/* Returns false unless @result is one of the DRBD_ERR_* codes. */
 bool drbd_result_describe(int result, struct drbd_result *description)
 {
 	const struct drbd_result *row;
@@ -265,6 +266,12 @@ static const struct drbd_option peer_device_options[] = {
 	BOOL(drbd_peer_device_conf, resync_without_replication, "resync-without-replication", 1),
 	BOOL(drbd_peer_device_conf, peer_tiebreaker, "peer-tiebreaker", 1),
 };
+
+static_assert(ARRAY_SIZE(res_options) == DRBD_NR_RES_OPTIONS);
+static_assert(ARRAY_SIZE(disk_options) == DRBD_NR_DISK_OPTIONS);
+static_assert(ARRAY_SIZE(net_options) == DRBD_NR_NET_OPTIONS);
+static_assert(ARRAY_SIZE(device_options) == DRBD_NR_DEVICE_OPTIONS);
+static_assert(ARRAY_SIZE(peer_device_options) == DRBD_NR_PEER_DEVICE_OPTIONS);
 
 #define SET(table, conf)	{ table, ARRAY_SIZE(table), sizeof(struct conf) }
 

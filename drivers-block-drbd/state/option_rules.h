@@ -9,9 +9,9 @@
 #include <linux/types.h>
 
 /*
- * A command returns an enum drbd_ret or the result of a state change, which is
- * 4 or less. These values are netlink ABI; see drbd_result_describe(). The
- * missing ones are never returned, and must not be reused.
+ * The result of an admin command. The values are netlink ABI. The missing ones
+ * are never returned, and must not be reused.
+ * A command can also return an enum drbd_rv, whose values are 4 or less.
  */
 enum drbd_ret {
 	DRBD_NO_ERROR = 101,
@@ -117,7 +117,7 @@ bool drbd_result_describe(int result, struct drbd_result *description);
 enum drbd_io_error_policy {
 	/* keep the disk; use a peer's data or report the error */
 	DRBD_IO_ERROR_PASS_ON,
-	DRBD_IO_ERROR_CALL_HELPER,
+	DRBD_IO_ERROR_CALL_HELPER,	/* detach, and run local-io-error */
 	DRBD_IO_ERROR_DETACH,
 };
 
@@ -138,7 +138,7 @@ enum drbd_protocol_abc {
 /* What a suspended Primary does when a peer turns out to have newer data */
 enum drbd_suspended_primary_policy {
 	DRBD_SUSPENDED_PRIMARY_DISCONNECT,
-	DRBD_SUSPENDED_PRIMARY_SECONDARY,
+	DRBD_SUSPENDED_PRIMARY_SECONDARY,	/* demote by force */
 };
 
 /*
@@ -161,7 +161,8 @@ enum drbd_asb {
 	DRBD_ASB_CONSENSUS = 7,
 	DRBD_ASB_DISCARD_SECONDARY = 8,
 	/*
-	 * after-sb-*: follow after-sb-0pri; a Primary must be demoted to lose.
+	 * after-sb-*: follow after-sb-0pri. If the target is Primary, demote
+	 * it, or call the pri-lost-after-sb helper if that fails.
 	 * rr-conflict: call the pri-lost helper and disconnect.
 	 */
 	DRBD_ASB_CALL_HELPER = 9,
@@ -171,7 +172,7 @@ enum drbd_asb {
 	DRBD_ASB_RETRY_CONNECT = 11,
 	/*
 	 * reverse the resync if a crashed Primary would be the source;
-	 * otherwise like DRBD_ASB_VIOLENTLY
+	 * otherwise like DRBD_ASB_DISCONNECT
 	 */
 	DRBD_ASB_AUTO_DISCARD = 12,
 };
@@ -224,21 +225,28 @@ struct drbd_res_opts {
 	/* required number of UpToDate nodes, or DRBD_QUORUM_* */
 	s32 quorum_min_redundancy;
 	u32 on_susp_primary_outdated; /* enum drbd_suspended_primary_policy */
-	bool drbd8_compat_mode;	/* 8.4 mode, as for the 8.4 tools */
-	bool explicit_drbd8_compat; /* asks for @drbd8_compat_mode */
+	/*
+	 * Either one selects 8.4 mode (see design-cluster.rst). The tools offer
+	 * the second as an option, and set the first by themselves. They are
+	 * not DRBD_OPTION_INVARIANT, as a change may repeat them, but the
+	 * command keeps the mode as it is.
+	 */
+	bool drbd8_compat_mode;
+	bool explicit_drbd8_compat;
 };
 
 struct drbd_disk_conf {
 	char backing_dev[DRBD_DEV_PATH_SIZE];
 	char meta_dev[DRBD_DEV_PATH_SIZE];
-	s32 meta_dev_idx;	/* index of the metadata on it; < 0: flexible */
+	/* as in 8.4: -1 or -3 internal, -2 all of @meta_dev, or a slot on it */
+	s32 meta_dev_idx;
 	u32 max_bio_bvecs;	/* not in the table; kept for 8.4 tools */
 	u64 disk_size;		/* size to use in sectors, 0 for all */
 	u32 on_io_error;	/* enum drbd_io_error_policy */
 	/* minor whose resync goes first, or DRBD_RESYNC_AFTER_NONE */
 	s32 resync_after;
 	u32 al_extents;
-	bool disk_barrier;	/* same effect as @disk_flushes */
+	bool disk_barrier;	/* flush if this or @disk_flushes is set */
 	bool disk_flushes;
 	bool disk_drain;
 	bool md_flushes;
@@ -295,27 +303,29 @@ struct drbd_net_conf {
 	bool always_asbp; /* use after_sb_* even if the data may be unrelated */
 	bool use_rle;		/* compress bitmaps */
 	u32 fencing_policy;	/* enum drbd_fencing */
-	char name[DRBD_CONN_NAME_SIZE];
+	char name[DRBD_CONN_NAME_SIZE];	/* of the peer */
 	/* use csums_alg only after the crash of a Primary */
 	bool csums_after_crash_only;
-	/* timeout for checking a new socket pair, in 1/10 s */
+	/* time to check a new socket pair in 1/10 s, 0 for @ping_timeo */
 	u32 sock_check_timeo;
 	/* transport to use, empty for the default */
 	char transport_name[DRBD_TRANSPORT_SIZE];
 	u32 max_buffers;	/* maximum number of pages for received data */
-	bool allow_remote_read;	/* allow reads from and by the peer */
+	/* allow reads from and by the peer; if not, it has no vote in quorum */
+	bool allow_remote_read;
 	bool tls;
 	s32 tls_privkey;	/* key serial of the private key */
 	s32 tls_certificate;
 	s32 tls_keyring;
-	bool load_balance_paths; /* not supported */
-	u32 rdma_ctrl_rcvbuf_size; /* not supported */
-	u32 rdma_ctrl_sndbuf_size; /* not supported */
+	/* not supported; the commands refuse all values but 0 */
+	bool load_balance_paths;
+	u32 rdma_ctrl_rcvbuf_size;
+	u32 rdma_ctrl_sndbuf_size;
 };
 
 struct drbd_device_conf {
 	u32 max_bio_size;	/* largest request in bytes */
-	bool intentional_diskless;
+	bool intentional_diskless; /* is not meant to get a disk */
 	u32 block_size;		/* smallest logical block size in bytes */
 	/* in bytes; 0 disables discards; or DRBD_GRANULARITY_UNSET */
 	u32 discard_granularity;
@@ -332,7 +342,7 @@ struct drbd_peer_device_conf {
 	/* KiB/s below which resync is not throttled; 0: never throttle */
 	u32 c_min_rate;
 	bool bitmap;		/* keep a bitmap for this peer */
-	/* resync from it before writes are replicated */
+	/* as its resync target, get no application writes at first */
 	bool resync_without_replication;
 	bool peer_tiebreaker;	/* the peer may act as a quorum tiebreaker */
 };
@@ -353,9 +363,9 @@ enum drbd_option_type {
 /* Flags of an option */
 #define DRBD_OPTION_REQUIRED	0x01	/* no default */
 #define DRBD_OPTION_INVARIANT	0x02	/* cannot be changed */
-#define DRBD_OPTION_SECRET	0x04	/* privileged read only */
-#define DRBD_OPTION_COMMAND	0x08	/* checked by its command */
-#define DRBD_OPTION_QUORUM	0x10	/* 0 to 32, or DRBD_QUORUM_* */
+#define DRBD_OPTION_COMMAND	0x04	/* the admin command checks the value */
+#define DRBD_OPTION_QUORUM	0x08	/* 0 to 32, or DRBD_QUORUM_* */
+#define DRBD_OPTION_SECRET	0x10	/* only shown to privileged users */
 
 struct drbd_option {
 	const char *name; /* name on the drbdsetup command line */
@@ -397,6 +407,13 @@ extern const struct drbd_option_set drbd_disk_options;
 extern const struct drbd_option_set drbd_net_options;
 extern const struct drbd_option_set drbd_device_options;
 extern const struct drbd_option_set drbd_peer_device_options;
+
+/* Sizes of these sets, to check tables that need an entry for each option */
+#define DRBD_NR_RES_OPTIONS		16
+#define DRBD_NR_DISK_OPTIONS		19
+#define DRBD_NR_NET_OPTIONS		39
+#define DRBD_NR_DEVICE_OPTIONS		4
+#define DRBD_NR_PEER_DEVICE_OPTIONS	9
 
 /* Enough for any text of drbd_option_check() */
 #define DRBD_OPTION_TEXT_SIZE	128

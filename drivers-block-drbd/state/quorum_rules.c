@@ -5,11 +5,12 @@
  * A partition may only write if no other one can. The basic rule is that a
  * majority of the nodes with a disk must be reachable. Two refinements keep a
  * cluster running while nodes leave one by one:
- * - Nodes that cannot take over do not vote: Outdated ones, and those that left
- *   a partition with quorum. This is how the last node standing keeps quorum.
- *   It only applies if no unreachable node is in an unknown state. Nodes that
- *   left could connect to each other, so they count as unknown if the
- *   unreachable nodes could form a quorum.
+ * - Unreachable nodes that cannot take over do not vote: Outdated ones, and
+ *   "quorumless" ones, which a two-phase commit has removed from the members
+ *   while this node has quorum. This is how the last node standing keeps
+ *   quorum. It only applies if no node is in an unknown state. Quorumless nodes
+ *   could connect to each other, so they count as unknown if the unreachable
+ *   nodes could form a quorum.
  * - With an even number of voters, diskless nodes break the tie. Both halves
  *   may see the same tiebreaker one after the other, so it can only preserve
  *   quorum, never restore it.
@@ -20,7 +21,8 @@
  * The real quorum is the result of the vote; no votes are needed while the
  * option is off. I/O is subject to the enforced quorum, which is always true
  * while the option is off, and which the last node with quorum keeps across a
- * reboot. The tiebreaker can only preserve the real one.
+ * reboot.
+ * The tiebreaker can only preserve the real one.
  */
 
 #include <linux/kernel.h>
@@ -107,6 +109,10 @@ enum drbd_vote drbd_quorum_own_vote(const struct drbd_quorum_self *self)
 						 DRBD_VOTE_PRESENT;
 }
 
+/*
+ * @diskless: this node has no metadata. @intentional: @node is meant to have no
+ * disk. A peer that must not be read from cannot serve I/O, and has no vote.
+ */
 static bool quorum_node_votes(const struct drbd_quorum_node *node,
 			      bool diskless, bool intentional)
 {
@@ -184,8 +190,9 @@ void drbd_quorum_count(const struct drbd_quorum_self *self,
 			absent = true;
 	}
 	/*
-	 * A disk that is behind may have voted for a generation that its UUIDs
-	 * do not show. It would then refuse a stale disk, but not this node.
+	 * A disk that is Outdated or worse may have voted for a generation that
+	 * its UUIDs do not show. A diskless node must not add that vote to the
+	 * one of an UpToDate peer, which may be stale.
 	 */
 	if (diskless && absent)
 		unproven += behind;
@@ -261,11 +268,10 @@ void drbd_quorum_decide(const struct drbd_quorum_options *options,
 	if (!result->real && counts->quorate_peers) {
 		/*
 		 * A diskless node follows its peers, whose reports may be
-		 * stale. That is harmless if the lost half cannot have quorum
-		 * without this node as its tiebreaker. But two lost voters may
-		 * form a majority with one of our peers while another still
-		 * takes our writes, and of three or more tiebreakers, the
-		 * others are a majority without this node.
+		 * stale. So hold_for_lost_voter() suspends I/O, unless the lost
+		 * voters need this node as their tiebreaker. Two or more lost
+		 * voters do not: they may form a majority with one of our
+		 * peers. Nor is it needed if the other tiebreakers suffice.
 		 */
 		result->borrowed = !quorum_kept_by_tiebreaker(counts, result) ||
 				   counts->votes[DRBD_VOTE_UNKNOWN] > 1 ||
@@ -282,8 +288,8 @@ void drbd_quorum_decide(const struct drbd_quorum_options *options,
 
 /*
  * May quorum be restored after a reboot? The first three arguments come from
- * the metadata. If this node was the only member and had quorum, no other node
- * can have gained quorum since.
+ * the metadata. A node that had quorum as the only member did not depend on any
+ * other node for it, so its own reboot changes nothing.
  */
 bool drbd_quorum_may_restore(bool had_quorum, bool was_up_to_date, u64 members,
 			     int node_id)

@@ -25,9 +25,9 @@ enum drbd_vote {
 	DRBD_VOTE_UP_TO_DATE,	/* reachable voter with an UpToDate disk */
 	DRBD_VOTE_PRESENT,	/* other reachable voter */
 	DRBD_VOTE_OUTDATED, /* unreachable voter that cannot become Primary */
-	/* unreachable voter that left a partition with quorum */
+	/* unreachable voter that could only take over along with others */
 	DRBD_VOTE_QUORUMLESS,
-	DRBD_VOTE_UNKNOWN,	/* unreachable voter in an unknown state */
+	DRBD_VOTE_UNKNOWN,	/* voter that may side with another partition */
 	DRBD_VOTE_DISKLESS,	/* reachable tiebreaker */
 	DRBD_VOTE_MISSING,	/* unreachable tiebreaker */
 	DRBD_VOTES,

@@ -2,15 +2,15 @@
 /*
  * Resources: a set of devices replicated together, and their connections
  *
- * Resources are created and unlinked by admin commands. Lookups, devices and
- * connections each hold a reference. An unlinked resource can no longer be
- * looked up or gain objects.
+ * Resources are created and unlinked by admin commands. An unlinked resource
+ * can no longer be looked up or gain objects, but references keep its memory.
  *
  * Lock order:
  *
  *   &drbd_resource.v1      a request of version 1 that takes several commands
  *   &drbd_resource.admin   one admin command at a time; long hold times
- *   drbd_resources_mutex   resource list and names, adding paths
+ *   drbd_resources_mutex   resource list and names
+ *                          and the adding of paths
  *   &drbd_resource.open    open and release of all devices; long hold times
  *   &drbd_resource.change  one locally initiated cluster-wide change at a time
  *   &drbd_resource.conf    options and object lists; short hold times
@@ -47,7 +47,7 @@ struct drbd_req;
 /* Two-phase commit state of a resource */
 struct drbd_cluster {
 	struct mutex mutex; /* serializes events and their actions */
-	/* serializes our role changes with P_STATE and P_CURRENT_UUID */
+	/* serializes the commit of our role with packets that depend on it */
 	struct mutex role_mutex;
 	/* the task that is carrying out @acts, or NULL; written under @mutex */
 	struct task_struct *action_task;
@@ -69,7 +69,7 @@ struct drbd_cluster {
 	u64 reached;
 	/* the last Primaries that a commit has named; under the state lock */
 	u64 last_primaries;
-	/* peers fenced since they were last connected; under the state lock */
+	/* lost peers for which fence-peer has run; under the state lock */
 	u64 fenced;
 	struct work_struct work;	/* processes @replies and @lost */
 	struct delayed_work empty_work;	/* starts empty transactions */
@@ -93,8 +93,8 @@ struct drbd_debugfs {
  * @rcu: for deferred freeing
  * @link: entry in drbd_resources
  * @name_node: entry in the tree for lookups by @name
- * @name: changed under drbd_resources_mutex, @conf and @notify; always
- *   terminated, so log messages read it without a lock
+ * @name: changed by drbd_resource_rename(); terminated even during that, so
+ *   log messages read it without a lock
  * @node_id: our node id
  * @unlinked: being deleted; protected by @conf
  * @announced: between its create and destroy events; protected by @notify
@@ -130,8 +130,8 @@ struct drbd_debugfs {
  * @serial: id of the last request
  * @peer_ack: newest write whose peer ack is still unsent
  * @peer_acks: requests that carry older, unsent peer acks
- * @peer_ack_work: sends @peer_acks, then @peer_ack, then early peer acks
- * @timeout_work: checks request and disk timeouts
+ * @peer_ack_work: sends the peer acks, oldest first
+ * @timeout_work: checks for timeouts once a second
  * @covered: dagtag up to which peer acks have been sent
  * @peer_stalled: I/O is suspended, and a connected peer does not finish writes
  * @write_order: write ordering method used for peer writes

@@ -145,7 +145,7 @@ struct drbd_resync_scan {
 	 * DRBD_FF_THIN_RESYNC
 	 */
 	u32 discard_granularity;
-	/* largest request that the protocol can carry, in bytes */
+	/* largest request of the protocol, in bytes; at least one unit */
 	u32 max_size;
 	/* next bit to examine; equals the number of bits at the end */
 	u64 cursor;

@@ -8,7 +8,7 @@
  * prepared, the rest of the driver sees the old copy and the rules can inspect
  * the transition. Aborting needs no undo.
  *
- * Auxiliary flags that the rules modify, such as want_new_uuid, have two copies
+ * Auxiliary flags that the rules modify, such as got_stable, have two copies
  * for the same reason, but do not count as a state change.
  */
 
@@ -176,7 +176,7 @@ bool drbd_state_changed(const struct drbd_state_vector *s)
 	return false;
 }
 
-/* Called before sanitizing. False means DRBD_SS_NOTHING_TO_DO. */
+/* Is there anything to process? False means DRBD_SS_NOTHING_TO_DO. */
 bool drbd_state_change_pending(const struct drbd_state_vector *s,
 			       unsigned int flags)
 {
@@ -263,9 +263,9 @@ bool drbd_state_peer_is_primary(const struct drbd_state_vector *s)
 }
 
 /*
- * Does the last lost Primary that may have fenced this node return, as a
- * Secondary? That ends the outdate command which keep_disk_fenced() enforces,
- * so that the disk may ask the peers that have connected before for a resync.
+ * Is a lost Primary reconnecting as a Secondary, with no other one still away?
+ * Its fence-peer helper may have outdated our disks. keep_disk_fenced() need no
+ * longer enforce that, so they may ask the other peers for a resync.
  */
 bool drbd_state_fencer_returns(const struct drbd_state_vector *s)
 {
@@ -288,7 +288,7 @@ bool drbd_state_fencer_returns(const struct drbd_state_vector *s)
 
 /*
  * Is reconciliation after the loss of a Primary pending? Until the remaining
- * nodes agree on its last writes, none of them may become UpToDate.
+ * nodes agree on its last writes, none of them knows that it has them all.
  */
 bool drbd_state_hold_active(const struct drbd_state_vector *s)
 {
@@ -353,7 +353,10 @@ bool drbd_state_has_good_data(const struct drbd_state_vector *s, unsigned int d,
 	return false;
 }
 
-/* Is a lost peer yet to be fenced? With 8.4, the new UUID does not wait. */
+/*
+ * Is a lost peer yet to be fenced? With 8.4, the new UUID does not wait. A peer
+ * that has never connected has no susp_fen: it is fenced before the promotion.
+ */
 static bool fencing_pending(const struct drbd_state_vector *s, unsigned int d)
 {
 	unsigned int c;
@@ -419,8 +422,8 @@ bool drbd_state_fails_io(const struct drbd_state_vector *s, unsigned int d,
 }
 
 /*
- * A node is stable if it is Primary or has no Primary neighbor, i.e. its data
- * does not change through another node's writes.
+ * A node is stable if it is Primary or has no Primary neighbor. Unless there
+ * are two Primaries, its data then does not change through another's writes.
  */
 bool drbd_state_device_stable(const struct drbd_state_vector *s, unsigned int d,
 			      enum drbd_state_when when)
@@ -458,10 +461,11 @@ bool drbd_state_replicates(const struct drbd_pd_vals *pd)
 /*
  * May resync requests to source @c depend on this Primary's writes?
  *
- * A Primary normally asks its sync source to wait until it has received all
- * writes so far. An Outdated source receives none and would wait forever. The
- * dependency is unnecessary if no writes are possible, and for online verify,
- * which changes no data.
+ * A Primary asks its sync source to wait until it has received all writes so
+ * far. A peer that gets no writes, such as an Outdated one, may wait in vain.
+ * So it is not asked to if no writes are possible, or for online verify, which
+ * changes no data. In the remaining case its data could undo writes, and
+ * drbd_state_resync_rolls_back() keeps the resync from it paused.
  */
 bool drbd_state_source_follows(const struct drbd_state_vector *s,
 			       unsigned int d, unsigned int c,
@@ -481,8 +485,9 @@ bool drbd_state_source_follows(const struct drbd_state_vector *s,
  * UpToDate asserts that no node has a newer write. That is only safe if each
  * node that could have one is either connected or known not to have it; the
  * metadata records what was last seen of disconnected nodes. This is only
- * enforced for peers with a fencing policy. Conversely, a disk must not be
- * marked Outdated while a Primary writes to it.
+ * enforced for peers with a fencing policy, and for any peer with which a
+ * reconciliation is pending. Conversely, a disk must not be marked Outdated
+ * while a Primary writes to it.
  */
 
 #define CLAMP(_dmin, _dmax, _pmin, _pmax) {	\
@@ -590,8 +595,10 @@ static bool repl_outdates(enum drbd_repl repl)
 
 /*
  * A disk may not become Outdated while a Primary writes to it, other than for a
- * resync, or because it misses the writes of another one. Only with an 8.4 peer
- * can a Primary invalidate its own disk.
+ * resync, or when a diskless Primary connects, which may know of newer data.
+ * So a Primary cannot invalidate its own disk from its only DRBD 9 peer. With a
+ * second good peer it can, as the disk then becomes Inconsistent, not Outdated.
+ * A disk that misses the writes of another Primary may become Outdated too.
  */
 bool drbd_state_may_be_outdated(const struct drbd_state_vector *s,
 				unsigned int d)
@@ -709,8 +716,9 @@ bool drbd_state_lost_primary(const struct drbd_state_conn *conn,
 
 /*
  * After the loss of a Primary, is the local data known to be the newest? It is
- * if the Primary had no good disk and no connected peer can have received a
- * write that this node missed. Absent nodes are not considered.
+ * if neither the Primary nor a connected peer has a good disk. An Inconsistent
+ * peer may have got one more write, which a resync will undo. Absent nodes are
+ * not considered.
  */
 bool drbd_state_has_newest_data(const struct drbd_state_vector *s,
 				unsigned int d, unsigned int flags)
@@ -866,8 +874,10 @@ bool drbd_state_report_is_stale(const struct drbd_state_vector *s,
 }
 
 /*
- * Mask of the nodes with the newest data of device @d, passed to helpers.
+ * Mask of the nodes that may be promoted, by the data of device @d. A node that
+ * is Primary or fences includes itself, whatever the state of its disk.
  * @clean: nodes that have missed no writes; @fence: the helper is fence-peer.
+ * The caller ANDs the masks of all devices, so one that cannot tell returns ~0.
  */
 u64 drbd_up_to_date_nodes(const struct drbd_state_vector *s, unsigned int d,
 			  u64 clean, bool fence)
@@ -875,7 +885,7 @@ u64 drbd_up_to_date_nodes(const struct drbd_state_vector *s, unsigned int d,
 	u64 nodes = drbd_node_mask(s->node_id) | ~drbd_state_stale_peers(s, d);
 	enum drbd_disk disk = s->dev[d].old.disk;
 
-	if (disk == DRBD_D_DISKLESS)
+	if (disk == DRBD_D_DISKLESS && nodes == drbd_node_mask(s->node_id))
 		return ~0ULL;
 	if (fence || s->old.role == DRBD_ROLE_PRIMARY)
 		return nodes;

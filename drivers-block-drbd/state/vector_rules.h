@@ -3,14 +3,12 @@
  * The state vector of a resource, with an old and a new copy of each state
  *
  * A state change is a transaction: drbd_state_begin(), modify the new copies,
- * drbd_state_change_pending(), sanitize and validate (change_rules.h),
- * drbd_state_immediate_effects() and drbd_state_publish(). To abort, call
- * drbd_state_begin() again. The caller holds the resource's state lock
- * throughout; nothing here locks, allocates or sleeps.
+ * and drbd_state_publish(). To abort, call drbd_state_begin() again. The caller
+ * holds the resource's state lock throughout; nothing here locks, allocates or
+ * sleeps. See Documentation/admin-guide/blockdev/drbd/design.rst for the terms.
  *
- * See Documentation/admin-guide/blockdev/drbd/design.rst for the terms. Two
- * empty two-phase commits have names: "lost-peer" follows the loss of a member,
- * and "primary-resume" must succeed before a Primary resumes I/O.
+ * Two empty two-phase commits have names: "lost-peer" follows the loss of a
+ * member, and "primary-resume" must succeed before a Primary resumes I/O.
  */
 #ifndef DRBD_VECTOR_RULES_H
 #define DRBD_VECTOR_RULES_H
@@ -22,25 +20,27 @@
 #include "../proto/packets.h"
 
 /* Wire feature flags that the state rules depend on */
+/* a graceful disconnect updates the members by itself */
 #define DRBD_STATE_FF_2PC_V2		0x20
+/* diskless peers get the new UUID also if the initial resync is skipped */
 #define DRBD_STATE_FF_RS_SKIP_UUID	0x40
 
 /* State change flags */
-#define DRBD_CHG_HARD			BIT(0)	/* an event; skip soft rules */
+#define DRBD_CHG_HARD			BIT(0)	/* a fact, not a request */
 #define DRBD_CHG_LOCAL_ONLY		BIT(1)	/* never cluster-wide */
 #define DRBD_CHG_PREPARE		BIT(2)	/* 2PC participant: check */
 #define DRBD_CHG_PREPARED		BIT(3)	/* 2PC participant: apply */
 #define DRBD_CHG_OWN_TWOPC		BIT(4)	/* 2PC initiator: apply */
-#define DRBD_CHG_FORCE_RECALC		BIT(5)	/* even without a change */
-#define DRBD_CHG_IGN_OUTD		BIT(6)	/* never raise to Outdated */
-#define DRBD_CHG_CLUSTER_WIDE		BIT(7)	/* WFBitMapS/T via 2PC */
+#define DRBD_CHG_FORCE_RECALC		BIT(5)	/* proceed without a change */
+#define DRBD_CHG_IGN_OUTD		BIT(6)	/* see cancel_outdate() */
+#define DRBD_CHG_CLUSTER_WIDE		BIT(7)	/* ask peer before a resync */
 #define DRBD_CHG_IGN_OPENERS		BIT(8)	/* demote while open */
 #define DRBD_CHG_FORCE_UP_TO_DATE	BIT(9)	/* forced promotion */
 #define DRBD_CHG_FORCE_QUORUM		BIT(10)	/* likewise, without quorum */
 
 /* UUID comparison results for an attach, in addition to enum drbd_repl */
-#define DRBD_NEG_PENDING	(-1)
-#define DRBD_NEG_NO_RESULT	0
+#define DRBD_NEG_PENDING	(-1)	/* not compared yet */
+#define DRBD_NEG_NO_RESULT	0	/* failed, e.g. with a split brain */
 
 /* Selects the committed (old) or the proposed (new) copy of the state. */
 enum drbd_state_when {
@@ -48,10 +48,7 @@ enum drbd_state_when {
 	DRBD_NEW,
 };
 
-/*
- * State of a resource. drbd_state_changed() ignores the members from
- * @resume_held on.
- */
+/* State of a resource */
 struct drbd_res_vals {
 	enum drbd_node_role role;
 	bool susp_user;		/* I/O suspended by the administrator */
@@ -61,61 +58,64 @@ struct drbd_res_vals {
 	bool susp_uuid;
 	/* fail all I/O until the last close after a forced demotion */
 	bool fail_io;
+
+	/* Auxiliary state, which drbd_state_changed() ignores: */
 	/* keep @susp_nod set until the "primary-resume" two-phase commit */
 	bool resume_held;
 	u64 members;		/* mask of nodes that may be online */
 };
 
-/*
- * State of a connection. drbd_state_changed() ignores @lost_primary_notice and
- * @was_primary.
- */
+/* State of a connection */
 struct drbd_conn_vals {
 	enum drbd_cstate cstate;
 	enum drbd_node_role peer_role;
 	bool susp_fen;	/* I/O suspended until this peer is fenced */
+
+	/* Auxiliary state, which drbd_state_changed() ignores: */
 	/* this peer was lost as Primary; the others are yet to be told */
 	bool lost_primary_notice;
 	/* the peer was lost as Primary and has not reconnected since */
 	bool was_primary;
 };
 
-/*
- * State of a device. drbd_state_changed() ignores the members from
- * @want_new_uuid on.
- */
+/* State of a device */
 struct drbd_dev_vals {
 	enum drbd_disk disk;
 	bool have_quorum; /* quorum as enforced, always set if quorum is off */
 	bool quorum;			/* quorum as computed */
+
+	/* Auxiliary state, which drbd_state_changed() ignores: */
 	bool want_new_uuid; /* rotate the current UUID before the next write */
-	bool primary_lost_quorum;	/* was Primary without quorum */
+	/*
+	 * was Primary without quorum, so it may have written without a new
+	 * UUID; this makes it the sync source for a peer with the same UUID,
+	 * also after a demotion. Once quorum is back, bits for that peer do.
+	 */
+	bool primary_lost_quorum;
 	/* crashed as Primary and has not resynced since */
 	bool crashed_primary;
-	bool forced_detach;
+	bool forced_detach;	/* Detaching without waiting for pending I/O */
 	/*
-	 * node id of a Diskless Primary that connected with a different UUID,
-	 * or DRBD_NO_NODE; the worker looks for a peer to resync from
+	 * node id of a Diskless Primary that connected while this disk had
+	 * another UUID or was worse than Outdated, or DRBD_NO_NODE; the worker
+	 * looks for a peer to resync from, and resets it
 	 */
 	s8 try_resync_from;
 };
 
-/*
- * State of a peer device. drbd_state_changed() ignores the members from
- * @got_stable on.
- */
+/* State of a peer device */
 struct drbd_pd_vals {
 	enum drbd_disk disk;	/* the peer's disk state */
 	enum drbd_repl repl;
-	bool resync_susp_user;
-	bool resync_susp_peer;
+	bool resync_susp_user;	/* resync paused by the administrator */
+	bool resync_susp_peer;	/* resync paused by the peer */
 	/* resync paused by a resync-after dependency */
 	bool resync_susp_dependency;
 	/* resync paused for a resync on another connection */
 	bool resync_susp_other_c;
 	/* resync paused, too many resyncs on this node */
 	bool resync_susp_max_parallel;
-	/* this peer is the one active sync source of the device */
+	/* the device resyncs from this peer, or still awaits its replies */
 	bool resync_active;
 	/* replicate writes to the peer while it is Inconsistent */
 	bool replication;
@@ -123,11 +123,16 @@ struct drbd_pd_vals {
 	bool peer_replication;
 	/* the peer asked for @replication before we became its source */
 	bool replication_early;
-	/* the peer just became stable, and no bits are out of sync */
+
+	/* Auxiliary state, which drbd_state_changed() ignores: */
+	/*
+	 * the peer has announced that it became stable, with no bits out of
+	 * sync; set in the old copy, as an input for the next state change
+	 */
 	bool got_stable;
-	/* a resync to agree on the last writes of a lost Primary is due */
+	/* after a lost Primary, the last writes are yet to be compared */
 	bool reconcile_owed;
-	bool reconcile_running;
+	bool reconcile_running;	/* the resync that makes them equal runs */
 	/* in WFSyncUUID: the local disk only lacks the area added by a resize */
 	bool lacks_new_area;
 	/* absent, and a forced promotion has declared it Outdated for quorum */
@@ -184,7 +189,7 @@ struct drbd_state_dev {
 	bool idle;		/* there is no write in the transfer log */
 	/* writes to this volume are in flight, with the activity log off */
 	bool unlogged_writes;
-	bool outdated;		/* see &drbd_device.outdated */
+	bool outdated;		/* the outdate command is still in force */
 	bool unregistered;	/* the device is being deleted */
 	bool disks_changed;	/* the last change may move data around */
 	bool call_local_io_error; /* on-io-error is call-local-io-error */
@@ -200,10 +205,11 @@ struct drbd_state_pd {
 	/* on a diskless Secondary: mask of the peers with newer data; else 0 */
 	u64 newer_peers;
 	bool bitmap;		/* the peer may have a disk ("bitmap yes") */
-	/* the initial handshake packets have been sent */
+	/* we have sent our UUIDs and state for a connect that is undecided */
 	bool handshake_running;
 	bool uuids_received;	/* the full UUID set of the peer was received */
-	bool uuids_stale;	/* see drbd_uuid_stale() */
+	/* our UUID or stability has changed since the peer was last told */
+	bool uuids_stale;
 	bool stable; /* the peer's last UUID packet said that it is stable */
 	/* @new.replication once the peer becomes Inconsistent */
 	bool replicate_next;
@@ -215,7 +221,12 @@ struct drbd_state_pd {
 	 * UUID once it is UpToDate
 	 */
 	bool predecessor_armed;
-	bool lags;		/* the peer may lack writes completed here */
+	/*
+	 * the exposed UUID is not among the current, bitmap and history UUIDs
+	 * that the peer last reported, and writes may have completed under it;
+	 * the caller recomputes this for each change
+	 */
+	bool lags;
 	/* the peer has the exposed data generation or a descendant of it */
 	bool has_exposed;
 };
@@ -238,7 +249,7 @@ struct drbd_state_vector {
 	bool suspend_on_no_data;
 	/* peer writes are in flight or unacked, and not yet in the bitmap */
 	bool peer_requests;
-	/* likewise for local ones, which outlast a demotion while suspended */
+	/* local writes are in flight; suspended ones can outlast a demotion */
 	bool own_writes;
 	bool unwritten;		/* no write since the promotion */
 	/* outdated for a Primary that is still not a neighbor */
@@ -261,7 +272,7 @@ drbd_state_pd(const struct drbd_state_vector *s, unsigned int d, unsigned int c)
 #define drbd_state_vals(obj, when) \
 	((when) == DRBD_OLD ? &(obj)->old : &(obj)->new)
 
-/* Unlike drbd_conn_is_84(), also true until a first version is agreed on. */
+/* Does the peer run 8.4? Also true until a first version is agreed on. */
 static inline bool drbd_state_conn_is_84(const struct drbd_state_conn *conn)
 {
 	return conn->protocol <= DRBD_PROTO_84_MAX;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Addresses and connection rules for transports
+ * Helpers for transport classes
  */
 
 #include <linux/errno.h>
@@ -68,18 +68,13 @@ bool drbd_addr_greater(const void *my, int my_len, const void *peer,
 EXPORT_SYMBOL_GPL(drbd_addr_greater);
 
 /*
- * Connection setup rules for TCP-based transports
- *
- * Both ends listen and connect at the same time, as a firewall may allow only
- * one direction. They must end up with the same two sockets. The connecting end
- * says in the first packet which stream a socket is for. An accepted socket
- * replaces the one held for its stream. If attempts cross, both ends do that
- * and both sockets are lost; a random delay keeps that from repeating.
+ * The end that connects a TCP socket says in a first packet which stream it is
+ * for. That is a header of protocol 80 (magic, command, length) and no payload.
  */
 
-#define DRBD_TCP_FIRST_MAGIC	0x83740267
-#define DRBD_TCP_FIRST_CONTROL	0xfff1
-#define DRBD_TCP_FIRST_DATA	0xfff2
+#define DRBD_TCP_FIRST_MAGIC	0x83740267	/* DRBD_MAGIC */
+#define DRBD_TCP_FIRST_CONTROL	0xfff1		/* P_INITIAL_META */
+#define DRBD_TCP_FIRST_DATA	0xfff2		/* P_INITIAL_DATA */
 
 /* Build the first packet of a socket, DRBD_TCP_FIRST_PKT_SIZE bytes. */
 void drbd_tcp_first_pkt_encode(enum drbd_stream stream, u8 *buf)

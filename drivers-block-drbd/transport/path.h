@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Addresses and connection rules for transports
+ * Helpers for transport classes
  */
 #ifndef DRBD_PATH_H
 #define DRBD_PATH_H

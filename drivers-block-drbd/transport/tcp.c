@@ -22,7 +22,7 @@
 
 struct workqueue_struct *drbd_tcp_wq;
 
-/* May run late and find the next connection; the abort is cleared by then. */
+/* This may run only after the next connect, so check the abort flag again. */
 static void drbd_tcp_abort_work(struct work_struct *work)
 {
 	struct drbd_tcp *tcp = container_of(work, struct drbd_tcp, abort_work);
@@ -50,7 +50,10 @@ static void drbd_tcp_close(struct drbd_transport *t, long linger)
 	int i;
 
 	drbd_tcp_swap_streams(tcp, s);
-	/* Closing may take long. An established path cannot be removed. */
+	/*
+	 * drbd_tcp_drain() waits for the peer, which must not hold up changes
+	 * of paths and options. tcp->path is established, so nobody removes it.
+	 */
 	mutex_unlock(&t->path_lock);
 	drbd_tcp_drain(s[DRBD_DATA_STREAM], linger);
 	for (i = 0; i < DRBD_STREAMS; i++)
@@ -153,8 +156,9 @@ static bool drbd_tcp_send_broken(struct drbd_tcp_sock *s)
 }
 
 /*
- * sk_write_space() is only called with SOCK_NOSPACE, and clears it. kTLS may
- * use up the space before the sender runs, so set it again, like tcp_poll().
+ * sk_write_space() is only called with SOCK_NOSPACE, and clears it. So set the
+ * flag each time before sleeping, like tcp_poll().
+ * kTLS may use up the space again before the woken sender runs.
  */
 static bool drbd_tcp_poll_space(struct socket *sock)
 {
@@ -206,6 +210,11 @@ static void drbd_tcp_check_congested(struct drbd_tcp_sock *s,
 		set_bit(DRBD_TRANSPORT_CONGESTED, &s->tcp->transport.flags);
 }
 
+/*
+ * Memory reclaim may be waiting for this send. As in nbd, let all allocations
+ * in the network stack use the reserves instead of entering reclaim, including
+ * those that do not follow sk_allocation.
+ */
 static int drbd_tcp_send_some(struct drbd_tcp_sock *s, struct msghdr *msg)
 {
 	unsigned int noreclaim = memalloc_noreclaim_save();
@@ -233,7 +242,7 @@ static int drbd_tcp_send(struct drbd_transport *t, enum drbd_stream stream,
 
 	if (!s)
 		return -ENOTCONN;
-	/* The peer would take more data for the rest of a truncated packet. */
+	/* The peer would mistake new data for the rest of a partial packet. */
 	if (s->send_err)
 		return s->send_err;
 	drbd_tcp_check_congested(s, stream);

@@ -4,7 +4,7 @@
  *
  * Socket ownership:
  * - An accepted socket is queued on a path until the connecting thread takes
- *   it, the path is removed, or connecting ends.
+ *   it, newer ones displace it, or the path stops listening.
  * - While connecting, the sockets belong to the connecting thread.
  * - Once published in &drbd_tcp.stream, they are only freed by close. That
  *   pointer changes under the stream's send lock, &drbd_tcp.sock_lock and
@@ -70,8 +70,8 @@ struct drbd_tcp {
 	bool connecting;		/* paths listen; under path_lock */
 	/* established, referenced; under path_lock */
 	struct drbd_tcp_path *path;
-	spinlock_t lock;		/* streams (atomic), accepted sockets */
-	struct mutex sock_lock;		/* streams, for sleeping users */
+	spinlock_t lock;		/* for accepted sockets and @stream */
+	struct mutex sock_lock;		/* for sleeping users of @stream */
 	struct drbd_tcp_sock *stream[DRBD_STREAMS];
 	struct work_struct abort_work;	/* shuts down the streams */
 };

@@ -2,18 +2,22 @@
 /*
  * TCP transport: connection setup
  *
- * One thread waits for everything at once: its own connect attempt, first
- * packets on accepted sockets, path changes and an abort. Every event sets one
- * flag, and the thread checks all of them. No step blocks, so an abort is seen
- * at once, and a path that drops packets does not keep us from accepting on the
- * others. It does delay our own next attempt, by up to connect-int.
+ * One thread waits for its sockets, path changes and an abort at once. Each of
+ * these sets DRBD_TCP_EVENT, and the thread then checks all of them. No step
+ * waits for the network. A path that drops packets does delay our next attempt,
+ * by up to connect-int.
  *
- * Only one path is used. The paths are tried in turn until one has a socket;
- * then only that one, until the second socket is overdue. With both in hand, we
- * wait a while to see whether the peer has replaced and closed one of them.
+ * Both sockets must be on the same path. Our attempts go to the paths in turn.
+ * While we hold a socket, they stay on its path for twice connect-int. With
+ * both sockets in hand, we wait a while to see whether the peer closes one.
  *
- * Losing a socket does not trigger an immediate retry, because a peer that is
- * not expecting us closes every socket right away.
+ * Losing a socket is in itself no reason to retry at once, because a peer that
+ * is not expecting us closes every socket right away.
+ *
+ * Both ends listen and connect at the same time, as a firewall may allow only
+ * one direction. Until we have both sockets, an accepted one replaces the one
+ * held for its stream or on another path. If attempts cross, both ends do that
+ * and both sockets are lost; a random delay keeps that from repeating.
  */
 
 #include <linux/random.h>
@@ -27,12 +31,12 @@
 struct drbd_tcp_setup {
 	struct drbd_tcp *tcp;
 	struct drbd_tcp_sock *held[DRBD_STREAMS];	/* candidates */
-	struct list_head dropped;	/* to be freed outside path_lock */
+	struct list_head dropped;	/* see drbd_tcp_sock_free() */
 	struct drbd_tcp_path *path;	/* of @held, referenced; or NULL */
 	unsigned long path_until;	/* no other path is tried before */
 	struct drbd_tcp_sock *attempt;	/* connect in progress, or NULL */
-	/* of that or the next attempt, referenced; NULL for the first path */
-	struct drbd_tcp_path *next;
+	/* of the latest attempt or held socket, referenced; or NULL */
+	struct drbd_tcp_path *last;
 	unsigned int tried;	/* number of paths tried in this round */
 	unsigned long attempt_until;	/* timeout of @attempt */
 	unsigned long attempt_at;	/* time of the next attempt */
@@ -58,6 +62,7 @@ static void tcp_setup_set_path(struct drbd_tcp_path **where,
 
 static void tcp_setup_drop(struct drbd_tcp_setup *d, enum drbd_stream stream)
 {
+	/* Only held sockets can have TLS. Free them outside path_lock. */
 	if (d->held[stream])
 		list_add_tail(&d->held[stream]->list, &d->dropped);
 	d->held[stream] = NULL;
@@ -108,7 +113,7 @@ static void tcp_setup_hold(struct drbd_tcp_setup *d, struct drbd_tcp_path *path,
 
 	d->held[stream] = s;
 	tcp_setup_set_path(&d->path, path);
-	tcp_setup_set_path(&d->next, path);
+	tcp_setup_set_path(&d->last, path);
 	/* If only one end can connect, it does so again after connect-int. */
 	d->path_until = jiffies + 2 * conf->connect_int * HZ;
 	if (!tcp_setup_complete(d))
@@ -155,7 +160,7 @@ static int tcp_setup_recv_first(struct drbd_tcp_sock *s)
 
 static void tcp_setup_connected(struct drbd_tcp_setup *d)
 {
-	struct drbd_tcp_path *path = d->next;
+	struct drbd_tcp_path *path = d->last;
 	struct drbd_tcp_sock *s = d->attempt;
 	enum drbd_stream stream;
 	bool data;
@@ -197,18 +202,17 @@ static void tcp_setup_accepted(struct drbd_tcp_setup *d,
 		return;
 	}
 
-	if (d->path && d->path != path) {
+	crossed = d->path && (d->path != path || d->held[stream]);
+	if (crossed && d->path != path) {
 		drbd_transport_info(t, "The peer connected on another path\n");
 		tcp_setup_drop_all(d);
-	}
-	crossed = d->held[stream];
-	if (crossed) {
+	} else if (crossed) {
 		drbd_transport_info(t, "Connection attempts crossed\n");
 		drbd_tcp_sock_free(d->held[stream]);
 		d->held[stream] = NULL;
 	}
 	/* The second socket must be on this path too. */
-	if (d->next != path)
+	if (d->last != path)
 		tcp_setup_cancel_attempt(d);
 	tcp_setup_hold(d, path, stream, s);
 	d->accepted_last = true;
@@ -219,35 +223,47 @@ static void tcp_setup_accepted(struct drbd_tcp_setup *d,
 		d->attempt_at = jiffies;
 }
 
-/* The path after the one tried last, wrapping around. */
+/*
+ * A held socket keeps our attempts on its path, but not forever: it is idle, so
+ * it looks alive even if the path has failed.
+ */
+static bool tcp_setup_stay(struct drbd_tcp_setup *d)
+{
+	return d->path && time_before(jiffies, d->path_until);
+}
+
+/* The path for the next attempt */
 static struct drbd_tcp_path *tcp_setup_next_path(struct drbd_tcp_setup *d)
 {
 	struct list_head *paths = &d->tcp->transport.paths;
 	struct drbd_path *path;
 
-	if (d->next && !list_is_last(&d->next->path.list, paths))
-		path = list_next_entry(&d->next->path, list);
+	if (tcp_setup_stay(d))
+		return d->path;
+	if (d->last && !list_is_last(&d->last->path.list, paths))
+		path = list_next_entry(&d->last->path, list);
 	else
 		path = list_first_entry(paths, struct drbd_path, list);
 	return drbd_tcp_path(path);
 }
 
-/* Is any path other than d->next listening? */
+/* Is any path other than d->last listening? */
 static bool tcp_setup_other_listener(struct drbd_tcp_setup *d)
 {
 	struct drbd_path *path;
 
 	list_for_each_entry(path, &d->tcp->transport.paths, list)
-		if (drbd_tcp_path(path) != d->next &&
+		if (drbd_tcp_path(path) != d->last &&
 		    drbd_tcp_path(path)->listener)
 			return true;
 	return false;
 }
 
-/* Errors of a peer that is down, or that has picked another socket */
+/* A path or the peer is down, or the peer has picked another socket. */
 static bool tcp_setup_err_expected(int err)
 {
 	switch (err) {
+	case -EADDRNOTAVAIL:
 	case -ETIMEDOUT:
 	case -ECONNREFUSED:
 	case -ECONNRESET:
@@ -264,11 +280,10 @@ static bool tcp_setup_err_expected(int err)
 
 /*
  * An attempt has failed. The other paths are tried at once, and we wait only
- * after the last. A held socket delays that, but not forever: it is idle, so it
- * looks alive even if its path has failed.
+ * after the last.
  *
- * An ICMP message can cause many errors, and the peer may still be able to
- * connect to us. So we only give up if no path has a usable local address.
+ * Returns 0 whatever the error: ICMP messages and routes can cause many, and
+ * the peer may still be able to connect to us.
  */
 static int tcp_setup_failed(struct drbd_tcp_setup *d, const char *step, int err)
 {
@@ -276,22 +291,14 @@ static int tcp_setup_failed(struct drbd_tcp_setup *d, const char *step, int err)
 	unsigned int tried = d->tried + 1;
 
 	tcp_setup_cancel_attempt(d);
-	/* -EINVAL: the route lookup rejects the local address. */
-	if (err == -EADDRNOTAVAIL || err == -EINVAL) {
-		if (!d->path && !tcp_setup_other_listener(d))
-			return -EADDRNOTAVAIL;
-	} else if (!tcp_setup_err_expected(err)) {
+	if (!tcp_setup_err_expected(err))
 		drbd_transport_err(t, "%s failed, err = %d\n", step, err);
-	}
 
 	tcp_setup_attempt_later(d);
-	if (d->path && time_before(jiffies, d->path_until))
-		return 0;
-	if (tried < list_count_nodes(&t->paths)) {
+	if (!tcp_setup_stay(d) && tried < list_count_nodes(&t->paths)) {
 		d->tried = tried;
 		d->attempt_at = jiffies;
 	}
-	tcp_setup_set_path(&d->next, tcp_setup_next_path(d));
 	return 0;
 }
 
@@ -303,11 +310,12 @@ static int tcp_setup_start_attempt(struct drbd_tcp_setup *d)
 	struct socket *sock;
 	int err;
 
-	if (!d->next)
-		tcp_setup_set_path(&d->next, tcp_setup_next_path(d));
-	if (!d->next->listener)
-		return tcp_setup_failed(d, "listen", -EADDRNOTAVAIL);
-	path = &d->next->path;
+	tcp_setup_set_path(&d->last, tcp_setup_next_path(d));
+	/* Skip a path on which the peer might reach another program. */
+	err = drbd_tcp_listen(d->last);
+	if (err)
+		return tcp_setup_failed(d, "listen", err);
+	path = &d->last->path;
 
 	sock = drbd_tcp_create_socket(path);
 	err = PTR_ERR_OR_ZERO(sock);
@@ -326,6 +334,11 @@ static int tcp_setup_start_attempt(struct drbd_tcp_setup *d)
 	else
 		((struct sockaddr_in *)&my)->sin_port = 0;
 	err = kernel_bind(sock, (struct sockaddr_unsized *)&my, path->my_len);
+	if (err == -EADDRNOTAVAIL && !d->path && !tcp_setup_other_listener(d)) {
+		/* The only local address has gone since we began to listen. */
+		tcp_setup_cancel_attempt(d);
+		return err;
+	}
 	if (err)
 		return tcp_setup_failed(d, "bind before connect", err);
 
@@ -347,7 +360,7 @@ static int tcp_setup_attempt(struct drbd_tcp_setup *d)
 			return err;
 	}
 
-	path = &d->next->path;
+	path = &d->last->path;
 	err = kernel_connect(d->attempt->sock,
 			     (struct sockaddr_unsized *)&path->peer_addr,
 			     path->peer_len, O_NONBLOCK);
@@ -392,9 +405,9 @@ static int tcp_setup_paths(struct drbd_tcp_setup *d)
 
 	if (d->path && test_bit(DRBD_PATH_REMOVED, &d->path->path.flags))
 		tcp_setup_drop_all(d);
-	if (d->next && test_bit(DRBD_PATH_REMOVED, &d->next->path.flags)) {
+	if (d->last && test_bit(DRBD_PATH_REMOVED, &d->last->path.flags)) {
 		tcp_setup_cancel_attempt(d);
-		tcp_setup_set_path(&d->next, NULL);
+		tcp_setup_set_path(&d->last, NULL);
 		d->attempt_at = jiffies;
 	}
 	list_for_each_entry(path, &d->tcp->transport.paths, list) {
@@ -550,18 +563,15 @@ static long tcp_setup_next_timeout(struct drbd_tcp_setup *d)
 	struct drbd_path *path;
 	unsigned long when;
 
-	if (tcp_setup_complete(d)) {
+	when = d->attempt ? d->attempt_until : d->attempt_at;
+	spin_lock_bh(&d->tcp->lock);
+	list_for_each_entry(path, &d->tcp->transport.paths, list)
+		list_for_each_entry(s, &drbd_tcp_path(path)->accepted, list)
+			if (time_before(s->deadline, when))
+				when = s->deadline;
+	spin_unlock_bh(&d->tcp->lock);
+	if (tcp_setup_complete(d))
 		when = d->check_at;
-	} else {
-		when = d->attempt ? d->attempt_until : d->attempt_at;
-		spin_lock_bh(&d->tcp->lock);
-		list_for_each_entry(path, &d->tcp->transport.paths, list)
-			list_for_each_entry(s, &drbd_tcp_path(path)->accepted,
-					    list)
-				if (time_before(s->deadline, when))
-					when = s->deadline;
-		spin_unlock_bh(&d->tcp->lock);
-	}
 	return time_after(when, jiffies) ? when - jiffies : 0;
 }
 
@@ -611,7 +621,7 @@ int drbd_tcp_connect(struct drbd_transport *t)
 	tcp_setup_cancel_attempt(&d);
 	tcp_setup_drop_all(&d);
 	drbd_tcp_purge(&d.dropped);
-	tcp_setup_set_path(&d.next, NULL);
+	tcp_setup_set_path(&d.last, NULL);
 	memalloc_noio_restore(noio);
 	return err > 0 ? 0 : err;
 }

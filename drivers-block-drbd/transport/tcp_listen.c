@@ -84,9 +84,9 @@ void drbd_tcp_purge(struct list_head *sockets)
 }
 
 /*
- * Queue an accepted socket on its path. If there are too many, the oldest,
- * which the peer has given up on, goes to @garbage to be freed after unlocking.
- * The listener lock pins the path and its transport.
+ * Queue an accepted socket on its path. If there are too many, the oldest goes
+ * to @garbage, as freeing it sleeps. The listener lock pins the path and its
+ * transport.
  */
 static bool drbd_tcp_dispatch(struct drbd_tcp_listener *listener,
 			      struct drbd_tcp_sock *s,
@@ -152,8 +152,12 @@ static void drbd_tcp_accept_work(struct work_struct *work)
 	unsigned int noio = memalloc_noio_save();
 	struct socket *sock;
 
-	/* Events coalesce, so accept until the backlog is empty. */
-	while (!kernel_accept(listener->sock, &sock, O_NONBLOCK))
+	/*
+	 * Events coalesce, so accept until the backlog is empty. A flood may
+	 * never let it be, so also stop for drbd_tcp_listener_free().
+	 */
+	while (READ_ONCE(listener->sock->sk->sk_user_data) &&
+	       !kernel_accept(listener->sock, &sock, O_NONBLOCK))
 		drbd_tcp_accepted(listener, sock);
 	memalloc_noio_restore(noio);
 }
@@ -201,7 +205,14 @@ drbd_tcp_listener_create(struct drbd_path *path)
 	if (err)
 		goto fail_sock;
 
+	/*
+	 * A fixed receive buffer would limit the window scale of accepted
+	 * sockets for good, also of those whose transport has a larger one.
+	 */
 	sk = listener->sock->sk;
+	sk->sk_userlocks &= ~SOCK_RCVBUF_LOCK;
+	WRITE_ONCE(tcp_sk(sk)->window_clamp, 0);
+
 	write_lock_bh(&sk->sk_callback_lock);
 	listener->data_ready = sk->sk_data_ready;
 	__rcu_assign_sk_user_data_with_flags(sk, listener, SK_USER_DATA_NOCOPY);

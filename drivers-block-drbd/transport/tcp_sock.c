@@ -10,6 +10,8 @@
  * wake the connecting thread or a sender waiting for space, or deliver the
  * control stream. Delivery happens in the callback itself, under the socket
  * lock, which keeps it in order.
+ * With TLS, the callbacks are removed for the handshake, and a work item
+ * delivers the control stream; see tcp_tls.c.
  */
 
 #include <linux/delay.h>
@@ -24,6 +26,7 @@
 
 #include "tcp.h"
 
+/* Keepalive is for firewalls that drop idle connections; pings find faults. */
 static unsigned int keepidle = 23;
 module_param(keepidle, uint, 0644);
 MODULE_PARM_DESC(keepidle,
@@ -42,10 +45,11 @@ static struct lock_class_key drbd_tcp_sk_key[2];
 static struct lock_class_key drbd_tcp_slock_key[2];
 
 /*
- * Other sockets may be locked outside the locks that writeback needs, ours are
- * locked inside them. So those that we create get their own lockdep classes.
+ * The holder of an ordinary socket's lock may allocate memory and so wait for
+ * writeback, whereas writeback takes the locks of our sockets. Lockdep must
+ * tell the two apart, so those that we create get their own classes.
  * Accepted ones keep the class of kernel sockets: they are already receiving,
- * so their locks cannot be reinitialized.
+ * so their locks cannot be reinitialized. False reports remain possible there.
  */
 static void drbd_tcp_reclassify(struct sock *sk)
 {
@@ -188,7 +192,7 @@ static void drbd_tcp_data_ready(struct sock *sk)
 		drbd_tcp_control_read(s);
 	} else if (s) {
 		s->data_ready(sk);
-		/* Only a connection setup waits for data outside the socket. */
+		/* The connecting thread may be waiting for a first packet. */
 		if (!READ_ONCE(s->tcp->stream[DRBD_DATA_STREAM]))
 			drbd_tcp_event(s->tcp);
 	}
@@ -239,10 +243,8 @@ struct drbd_tcp_sock *drbd_tcp_sock_alloc(struct socket *sock)
 {
 	struct drbd_tcp_sock *s = kzalloc_obj(*s, GFP_NOIO);
 
-	if (s) {
+	if (s)
 		s->sock = sock;
-		INIT_LIST_HEAD(&s->list);
-	}
 	return s;
 }
 
@@ -315,10 +317,15 @@ void drbd_tcp_drain(struct drbd_tcp_sock *s, long linger)
 }
 
 /*
- * Close @s, which may be NULL. No send lock or socket lock may be held.
+ * Close @s, which may be NULL, without waiting for the peer.
  *
- * After drbd_tls_start(), neither may path_lock: closing a file takes its inode
- * lock, which for netlink sockets nests outside the locks of admin commands.
+ * No send lock or socket lock may be held: static_branch_dec() takes the CPU
+ * hotplug lock. Its holder may wait for memory, and so for writeback that needs
+ * those locks to send.
+ *
+ * After drbd_tls_start(), path_lock must not be held either. Closing the file
+ * takes an inode lock, and lockdep has one class for those of all sockets. That
+ * of a netlink socket nests outside the locks of admin commands.
  */
 void drbd_tcp_sock_free(struct drbd_tcp_sock *s)
 {
@@ -361,7 +368,7 @@ void drbd_tcp_set_sockopts(struct drbd_tcp_sock *s, enum drbd_stream stream)
 	/* sk_set_memalloc() only adds to these flags. */
 	sk->sk_allocation = GFP_NOIO;
 	sk->sk_use_task_frag = false;
-	/* Free space in the send buffer must mean that a send does not wait. */
+	/* Ignore the sysctl: senders take free buffer space to be usable. */
 	WRITE_ONCE(tcp_sk(sk)->notsent_lowat, UINT_MAX);
 	release_sock(sk);
 	sk_set_memalloc(sk);

@@ -10,11 +10,12 @@
  * socket is closed, which can be after this module was unloaded. Our callbacks
  * are therefore removed for the handshake, and installed on top of those of
  * kTLS afterwards. If kTLS defers parsing a record to its own work item, it
- * does not call ours again. That loses no wakeup, because recvmsg() parses what
- * is queued by itself.
+ * does not call ours again, but recvmsg() parses what is queued by itself. Only
+ * if that fails for lack of memory does a record of the control stream wait for
+ * the next segment, or until the connection times out.
  *
  * Records cannot be decrypted in softirq context, so a work item reads the
- * control stream. These are the two exceptions to the rules in tcp_sock.c.
+ * control stream.
  */
 
 #include <linux/bvec.h>

@@ -2,11 +2,11 @@
 /*
  * The transport interface
  *
- * This holds what all transports share: the class registry, the list of paths,
- * the abort flag, and the control stream timer that detects a dead peer.
+ * This holds what all transport classes share.
  *
- * The owner's callbacks may rearm that timer while the connection is being
- * closed. timer_lock keeps it from being armed on a closed transport.
+ * A timer on the control stream detects a dead peer. The owner's callbacks may
+ * rearm it while the connection is being closed. timer_lock keeps it from being
+ * armed on a closed transport.
  */
 
 #define pr_fmt(fmt) "drbd: " fmt
@@ -272,10 +272,12 @@ EXPORT_SYMBOL_GPL(drbd_transport_start);
 /**
  * drbd_transport_close() - close both streams
  * @t: the transport, connected or not
- * @linger: how long to wait, in jiffies, while unsent data makes no progress
+ * @linger: jiffies to wait while unsent data makes no progress
  *
- * Waiting senders get an error. Delivery of unsent data is best effort. On
- * return, there are no more callbacks and nothing is retransmitted.
+ * Waiting senders get an error. Delivery of unsent data is best effort, and
+ * @linger only applies to the data stream: the peer has to cope with missing
+ * acks after any loss of the connection. On return, there are no more callbacks
+ * and nothing is retransmitted.
  *
  * Context: The receiver. May sleep. No send lock may be held.
  */

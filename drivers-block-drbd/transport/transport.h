@@ -21,8 +21,8 @@
  * - send and hint are called with the stream's send lock held, by any task that
  *   may sleep, and are not interrupted by signals.
  * - abort may be called in any context. It makes connect, recv and send fail
- *   until clear_abort. That only clears a flag, so the owner can call it under
- *   its state lock, where it cannot undo the abort of a later state change.
+ *   until clear_abort. Neither sleeps, so the owner can order the two by
+ *   calling both under its state lock.
  * - set_rcvtimeo, get_rcvtimeo and stats work in softirq context.
  * - Lock order: path_lock > data send lock > control send lock. The owner's
  *   locks nest outside, except those taken by its callbacks (see &struct
@@ -87,13 +87,15 @@ enum drbd_hint {
  * @timeout: time without send progress until
  *   &drbd_transport_owner_ops.send_timed_out is called, in 0.1 s
  * @sndbuf_size: in bytes; 0 for autotuning
- * @rcvbuf_size: in bytes; 0 for autotuning
- * @any_source: also accept connections from addresses that no path has
+ * @rcvbuf_size: in bytes, raised to hold four segments; 0 for autotuning
+ * @any_source: also take the connections to our local address whose source is
+ *   not the peer of any path that is listening there at the moment
  * @tls: encrypt both streams
  * @tls_keyring: serial of the keyring that holds the following two keys, or 0
  * @tls_certificate: serial of the certificate, 0 for that of tlshd.conf
  * @tls_privkey: serial of the private key, 0 for that of tlshd.conf
- * @tls_peer_name: name expected in the peer's certificate
+ * @tls_peer_name: name expected in the peer's certificate; only checked on a
+ *   socket for which this node is the TLS client
  */
 struct drbd_transport_conf {
 	u32 connect_int;
@@ -119,8 +121,8 @@ struct drbd_transport_stats {
 };
 
 /* Bit numbers in &drbd_path.flags */
-#define DRBD_PATH_ESTABLISHED	0
-#define DRBD_PATH_REMOVED	1
+#define DRBD_PATH_ESTABLISHED	0 /* carries the streams */
+#define DRBD_PATH_REMOVED	1 /* no longer in drbd_transport.paths */
 
 /*
  * A pair of local and remote address, embedded by each transport class. Only
@@ -130,14 +132,12 @@ struct drbd_path {
 	struct list_head list;	/* entry in drbd_transport.paths */
 	struct kref kref;	/* the list holds one reference */
 	struct rcu_head rcu;
-	/*
-	 * valid while the path is on the list: under path_lock, and in work
-	 * that its removal waits for
-	 */
+	/* may be freed once the class's remove_path has returned */
 	struct drbd_transport *transport;
 	/*
-	 * network namespace, not referenced; the owner removes the path when
-	 * the namespace exits
+	 * network namespace, not referenced. Its exit must wait until the owner
+	 * has aborted and closed the transport. The owner then removes the path
+	 * before it connects again.
 	 */
 	struct net *net;
 	unsigned long flags;	/* DRBD_PATH_* */
@@ -172,17 +172,17 @@ struct drbd_transport_owner_ops {
 /*
  * A transport implementation, in the module drbd_transport_<name>. Its
  * instances and paths are zeroed structures of the given sizes that begin with
- * struct drbd_transport and struct drbd_path. An operation foo has the rules of
- * drbd_transport_foo(). In addition:
+ * struct drbd_transport and struct drbd_path. init sets up the rest of a new
+ * instance. exit undoes that, once the instance is closed and has no paths.
+ * show prints details for debugfs, and may only take spinlocks.
+ * Any other operation foo has the rules of drbd_transport_foo(). In addition:
  *
  * - close, add_path, remove_path and set_conf are called under path_lock.
  *   add_path and set_conf come before the change and may refuse it. remove_path
  *   comes after it; a class that keeps the path needs its own reference.
- * - close takes both send locks to unpublish the streams, but frees them
- *   without: that may wait for memory that only a send can free.
+ * - close takes both send locks to detach the streams from the senders. It may
+ *   drop path_lock while it waits for unsent data.
  * - abort wakes all sleepers, after the abort flag was set.
- * - exit finds the transport closed and without paths.
- * - show prints details for debugfs, and may sleep.
  */
 struct drbd_transport_class {
 	const char *name;
@@ -214,7 +214,8 @@ struct drbd_transport_class {
 /* Bit numbers in &drbd_transport.flags */
 #define DRBD_TRANSPORT_ABORTED		0
 #define DRBD_TRANSPORT_CONGESTED	1 /* a data send found little space */
-#define DRBD_TRANSPORT_TIEBREAKER	2 /* set at exactly one of the ends */
+/* Set at exactly one end of a connected transport, to break symmetry */
+#define DRBD_TRANSPORT_TIEBREAKER	2
 
 /* The transport instance of a connection */
 struct drbd_transport {

@@ -371,6 +371,8 @@ class Machine:
             return ""
         # A scan overlooks what is only in a register or on its way between two lists, and an object
         # younger than 5 s is not judged: what three scans miss is leaked.
-        return self.sh("k=/sys/kernel/debug/kmemleak; [ -e $k ] || exit 0; echo scan > $k; sleep 6; "
+        text = self.sh("k=/sys/kernel/debug/kmemleak; [ -e $k ] || exit 0; echo scan > $k; sleep 6; "
                        "echo scan > $k; [ -n \"$(cat $k)\" ] || exit 0; "
                        "sleep 6; echo scan > $k; cat $k", timeout=900)
+        # User Mode Linux itself loses a few strings while it boots, and only stale pointers hide them.
+        return "".join(leak for leak in re.split(r"(?m)^(?=unreferenced object)", text) if "make_umid_init" not in leak)

@@ -12,10 +12,10 @@ doc: |
   something that is not a device sets the minor to 0xffffffff and names a
   resource or a connection (the pair of its addresses) in ``cfg-context``.
 
-  Transport errors are reported as netlink errors. Whether DRBD could do what
-  it was asked to is told by ``ret-code`` in the header of the reply, next to
-  texts for people in ``cfg-reply``. A code above 101 is an error of ``enum
-  drbd_ret_code``, a code below 1 one of ``enum drbd_state_rv``.
+  A malformed request gets a netlink error. Otherwise the result is ``ret-code``
+  in the header of the reply, with messages for the user in ``cfg-reply``. Codes
+  from 1 to 101 mean success. A higher one is an error of ``enum
+  drbd_ret_code``, a lower one an error of ``enum drbd_state_rv``.
 
   The family predates the type checks of YNL, so numbers that stand for a
   state or a policy are plain attributes for the kernel. Their meanings are
@@ -146,7 +146,7 @@ definitions:
     doc: What to do when the backing disk reports an error.
     entries:
       - name: pass-on
-        doc: Report it to the upper layers or use the peer.
+        doc: Keep the disk, but make it inconsistent.
       - name: call-helper
         doc: Run the local-io-error handler.
       - name: detach
@@ -188,9 +188,9 @@ definitions:
       - name: discard-secondary
         doc: Discard the data of the secondary.
       - name: call-helper
-        doc: Accept it, and ask the pri-lost-after-sb handler.
+        doc: Follow the 0p policy, and call a handler if a primary loses.
       - name: violently
-        doc: Accept it, even when data changes under a primary.
+        doc: Follow the 0p policy, even if data changes under a primary.
   - name: on-no-data
     type: enum
     header: linux/drbd.h
@@ -228,7 +228,7 @@ definitions:
       - name: least-pending
         doc: The one with fewer requests in flight.
       - name: congested-remote
-        doc: The peer if the local disk is congested.
+        doc: The same as prefer-local.
       - name: 32k-striping
         doc: By address, in stripes of 32 KiB.
       - name: 64k-striping
@@ -428,7 +428,7 @@ definitions:
       - name: err-verify-running
         doc: Not while an online verification runs.
       - name: err-data-not-current
-        doc: Not the data that was lost last.
+        doc: The disk lacks the data that the device has last exposed.
       - name: err-connected
         doc: Not while there is a connection.
       - name: err-perm
@@ -706,7 +706,7 @@ attribute-sets:
           Resync areas of zeroes of this many bytes as discards. Default 0, off.
       - name: disable-write-same
         type: u8
-        doc: Do not offer write-same. Default 0.
+        doc: Has no effect. Default 0.
   - name: res-opts
     enum-name:
     doc: Options of a resource.
@@ -789,7 +789,7 @@ attribute-sets:
         doc: Most writes between two barriers. Default 2048, 1 to 20000.
       - name: unplug-watermark
         type: u32
-        doc: Pending requests that make the backing disk be kicked. Default 128.
+        doc: Has no effect. Default 128.
       - name: after-sb-0p
         type: u32
         doc: >-
@@ -826,7 +826,9 @@ attribute-sets:
         doc: Use TCP_CORK. Default 1.
       - name: always-asbp
         type: u8
-        doc: Apply split brain policies to unrelated data, too. Default 0.
+        doc: >-
+          Apply the split brain policies even if the common generation is only
+          in the history of UUIDs. Default 0.
       - name: tentative
         type: u8
         doc: Only try the handshake, then disconnect. Only to connect.
@@ -1080,7 +1082,7 @@ attribute-sets:
         doc: New requests of applications have to wait.
       - name: dev-lower-blocked
         type: u8
-        doc: The backing disk is congested.
+        doc: Always 0.
       - name: dev-al-suspended
         type: u8
         doc: The activity log is suspended.
@@ -1100,7 +1102,7 @@ attribute-sets:
         type: binary
         sub-type: u64
         display-hint: hex
-        doc: Older generations of the data, 32 numbers.
+        doc: Older generations of the data, 32 numbers padded with 0.
         checks:
           max-len: drbd-nl-history-uuids-size
   - name: connection-statistics
@@ -1322,7 +1324,7 @@ operations:
             - resize-parms
         reply: *result
     - name: primary
-      doc: Make this node primary for the resource of a device.
+      doc: Make a device primary.
       attribute-set: drbd-nla
       flags: [admin-perm]
       do:
@@ -1334,7 +1336,7 @@ operations:
             - set-role-parms
         reply: *result
     - name: secondary
-      doc: Make it secondary.
+      doc: Make a device secondary.
       attribute-set: drbd-nla
       flags: [admin-perm]
       do:
@@ -1436,7 +1438,7 @@ operations:
             - cfg-context
         reply: *result
     - name: resume-io
-      doc: Let them go on.
+      doc: Let requests of applications go on.
       attribute-set: drbd-nla
       flags: [admin-perm]
       do:
@@ -1473,7 +1475,7 @@ operations:
             - cfg-reply
             - timeout-parms
     - name: down
-      doc: Disconnect a resource, detach and remove all of its devices.
+      doc: Demote, disconnect, detach and remove a resource and its devices.
       attribute-set: drbd-nla
       flags: [admin-perm]
       do:
@@ -1576,7 +1578,7 @@ operations:
             - peer-device-info
             - peer-device-statistics
     - name: resource-state
-      doc: A resource came, changed or went. The last of them has no state.
+      doc: A resource was created, changed or destroyed (then without info).
       attribute-set: drbd-nla
       mcgrp: events
       event:
@@ -1586,7 +1588,7 @@ operations:
           - resource-info
           - resource-statistics
     - name: device-state
-      doc: A device came, changed or went. The last of them has no state.
+      doc: A device was created, changed or destroyed (then without info).
       attribute-set: drbd-nla
       mcgrp: events
       event:
@@ -1596,7 +1598,7 @@ operations:
           - device-info
           - device-statistics
     - name: connection-state
-      doc: A connection came, changed or went. The last of them has no state.
+      doc: A connection was created, changed or destroyed (then without info).
       attribute-set: drbd-nla
       mcgrp: events
       event:
@@ -1607,8 +1609,8 @@ operations:
           - connection-statistics
     - name: peer-device-state
       doc: >-
-        A device on a connection came, changed or went. The last of them has no
-        state.
+        A device on a connection was created, changed or destroyed (then without
+        info).
       attribute-set: drbd-nla
       mcgrp: events
       event:

@@ -7,11 +7,11 @@ protocol: genetlink
 doc: |
   Configuration and monitoring of DRBD replicated block devices.
 
-  A request identifies its object in ``context``. An invalid request fails with
-  an errno; the extended ACK has a message and often points at the offending
-  attribute. A valid one gets a reply whose ``state-result`` is the outcome of
-  the state change, which can still be a refusal. Commands marked admin-perm
-  also require CAP_SYS_ADMIN.
+  A request identifies its object in ``context``. If it is invalid or cannot be
+  carried out, it fails with an errno; the extended ACK usually has a message
+  and often points at the offending attribute. Otherwise ``state-result`` in the
+  reply is the outcome of the state change, which can still be a refusal.
+  Commands marked admin-perm also require CAP_SYS_ADMIN.
 
   Attributes of type u8 are booleans: any value other than 0 is true. Sizes and
   amounts of data are in 512-byte sectors unless another unit is given.
@@ -752,8 +752,10 @@ attribute-sets:
   -
     name: context
     doc: >-
-      Identifies an object. Attributes that a request gives must all refer to
-      the same one.
+      Identifies an object. A command fails if resource-name, minor and volume
+      name different ones, or if resource-name is unknown (except in
+      resource-new). A minor that does not exist is ignored unless the command
+      needs it. Dumps look at nothing but resource-name.
     attributes:
       -
         name: resource-name
@@ -967,11 +969,18 @@ attribute-sets:
       -
         name: drbd8-compat-mode
         type: u8
-        doc: The resource follows the two-node model of DRBD 8.4.
+        doc: >-
+          8.4 mode, which can only be chosen in resource-new. The resource has
+          two nodes, speaks only the protocol of DRBD 8.4, and has no
+          auto-promote. It accepts the metadata of 8.4, and is visible to its
+          tools. Not needed just to connect to a peer that runs 8.4.
       -
         name: explicit-drbd8-compat
         type: u8
-        doc: The configuration explicitly asks for DRBD 8.4 compatibility.
+        doc: >-
+          Has the same effect as drbd8-compat-mode, which is then reported as
+          set; either is enough. It lets a tool record that the user has asked
+          for the mode.
   -
     name: net-conf
     doc: Options of a connection. Strings have at most 63 bytes.
@@ -1068,7 +1077,10 @@ attribute-sets:
         name: rr-conflict
         type: u32
         enum: after-sb-policy
-        doc: Policy if a Primary would become the target of a resync.
+        doc: >-
+          Policy if a Primary would become the target of a resync. auto-discard
+          only reverses a resync from a crashed Primary, and otherwise
+          disconnects.
       -
         name: on-congestion
         type: u32
@@ -1381,7 +1393,7 @@ attribute-sets:
       -
         name: resync-susp-max-parallel
         type: u8
-        doc: Resync is paused because too many are running.
+        doc: Resync is paused by the module parameter max_parallel_resyncs.
   -
     name: resource-statistics
     doc: Statistics of a resource.
@@ -1430,7 +1442,7 @@ attribute-sets:
       -
         name: lower-blocked
         type: u8
-        doc: The backing device is congested.
+        doc: Obsolete. Always 0.
       -
         name: al-suspended
         type: u8
@@ -1856,7 +1868,9 @@ operations:
   list:
     -
       name: resource-new
-      doc: Create a resource.
+      doc: >-
+        Create a resource. If the name exists, this succeeds and changes
+        nothing, whatever the options are.
       attribute-set: drbd2
       flags: [admin-perm]
       do:
@@ -2443,7 +2457,11 @@ operations:
             - path
     -
       name: state-change-ntf
-      doc: An object was created, changed, renamed or deleted.
+      doc: >-
+        An object was created, changed, renamed or deleted. A listener
+        subscribes, dumps state-get, and then applies the queued events. If one
+        of those is a rename, it has to dump again. A gap in nlmsg_seq, which
+        all notifications share, means that one was lost.
       attribute-set: state-change
       mcgrp: events
       event:

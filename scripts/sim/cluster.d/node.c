@@ -198,6 +198,19 @@ u64 node_received(struct node *n, int vol)
 	return sectors;
 }
 
+/* Is verify-alg as configured, for all peers? */
+bool node_has_verify_alg(struct node *n)
+{
+	for_each_id(peer, n->peers) {
+		struct drbd_connection_dump dump = {};
+
+		drbd_nl_commands()->connection_dump(n->life->res, peer - 1, &dump);
+		if (strcmp(dump.conf.verify_alg, world.net_conf.verify_alg))
+			return false;
+	}
+	return true;
+}
+
 void nodes_print(void)
 {
 	for_each_member(n) {

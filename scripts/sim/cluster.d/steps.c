@@ -373,12 +373,19 @@ static void do_expect(struct step *s)
 	for_each_volume(v)
 		if (flag(s, "uptodate") && s->node->view.vol[v].disk != DRBD_D_UP_TO_DATE)
 			why = UNREST("not as expected: not UpToDate", "n%d/%d", s->node->id, v);
+	for_each_id(peer, s->node->peers)
+		if (flag(s, "mirrored") && s->node->view.vol[0].peer_disk[peer] != DRBD_D_UP_TO_DATE)
+			why = UNREST("not as expected: a peer is not UpToDate", "n%d", s->node->id);
 	if (flag(s, "diskless") && s->node->view.vol[0].disk != DRBD_D_DISKLESS)
 		why = UNREST("not as expected: not Diskless", "n%d", s->node->id);
 	if (flag(s, "partial") && node_received(s->node, 0) >= world.sectors[0])
 		why = UNREST("not as expected: a full resync", "n%d", s->node->id);
 	if (flag(s, "marked") && !has_bits(s->node))
 		why = UNREST("not as expected: no bits are set", "n%d", s->node->id);
+	if (flag(s, "alg") && !node_has_verify_alg(s->node))
+		why = UNREST("not as expected: another verify-alg", "n%d", s->node->id);
+	if (flag(s, "unmarked") && has_bits(s->node))
+		why = UNREST("not as expected: bits are set", "n%d", s->node->id);
 	if (flag(s, "steady") && s->node->stale_roles)
 		why = UNREST("not as expected: an old role was sent", "n%d", s->node->id);
 	if (flag(s, "compatible") && s->node->misleading)
@@ -602,7 +609,11 @@ static void do_del_minor(struct life *life, struct step *s)
 {
 	for (node_look(s->node); s->node->view.vol[s->vol].disk != DRBD_D_DISKLESS; node_look(s->node))
 		sim_sleep(MSEC);
-	if (!succeeded(ADMIN(life, s->vol, NONE, del_minor)))
+	int rv = ADMIN(life, s->vol, NONE, del_minor);
+
+	if (rv == DRBD_ERR_INTR)	/* by the step "kill" */
+		return;
+	if (!succeeded(rv))
 		failure("a Diskless volume cannot be deleted", "n%d/%d", s->node->id, s->vol);
 	life->configured = false;
 }
@@ -958,11 +969,11 @@ static const struct verb verbs[] = {
 	  "create, connect, and skip the initial sync, or only begin it; invalidate: as with 8.4", do_start },
 	{ "wait", "#", "ms", do_wait },
 	{ "settle", "", "wait until all is in sync, or nothing happens for 5 s", do_settle },
-	{ "expect", "n# [primary] [quorum] [secondary] [connected] [alone] [idle] [failed] [good] [synced] [uptodate] [diskless] [partial] [marked] [steady] [compatible]",
+	{ "expect", "n# [primary] [quorum] [secondary] [connected] [alone] [idle] [failed] [good] [synced] [uptodate] [mirrored] [diskless] [partial] [marked] [unmarked] [alg] [steady] [compatible]",
 	  "fail unless it is so after ms; idle: no request is pending; failed: one has; good: never outdated or resynced; "
 	  "synced: no disk is Inconsistent; uptodate: all are UpToDate; diskless: volume 0 is; "
-	  "partial: has received less than the size of volume 0; "
-	  "marked: has bits in volume 0; steady: no P_STATE has contradicted the role of its last COMMIT; "
+	  "mirrored: takes volume 0 of all peers for UpToDate; partial: has received less than the size of volume 0; "
+	  "marked: has bits in volume 0; unmarked: has none; alg: verify-alg is unchanged; steady: no P_STATE has contradicted the role of its last COMMIT; "
 	  "compatible: has sent no UUIDs that only this driver would understand", do_expect },
 	{ "read", "v##", "sector and count; all requests go to each Primary, and are not waited for", do_io },
 	{ "write", "v## [fua] [preflush]", "", do_io },

@@ -234,6 +234,7 @@ void node_up(struct life *life, void *unused);
 void node_down(struct life *life, void *unused);
 int node_attach(struct life *life, int vol);
 u64 node_received(struct node *n, int vol);
+bool node_has_verify_alg(struct node *n);
 bool node_out_of_sync(struct node *n, int vol, int peer, u64 *sectors);
 int node_helper(char **argv, char **envp);
 void nodes_print(void);
