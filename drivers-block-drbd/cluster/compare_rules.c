@@ -555,8 +555,8 @@ void drbd_uuid_compare_fix(struct drbd_uuids *ids, struct drbd_peer_uuids *view,
 /*
  * The end of a resync was missed, but no bits are set. A peer before protocol
  * 124 would repeat the resync anyway. The source retries instead. No @d->fix is
- * needed: without bits, whoever sets DRBD_MISSED_SOURCE has already dropped the
- * stale bitmap UUID. A Primary refuses to become the target.
+ * needed: without bits, the caller has already dropped the stale bitmap UUID.
+ * A Primary refuses to become the target.
  */
 void drbd_uuid_missed_without_bits(const struct drbd_uuid_compare_input *c,
 				   enum drbd_node_role role,

@@ -1111,7 +1111,7 @@ static bool drbd_req_process_waiting(struct drbd_device *dev)
 	struct bio *bio;
 	bool write;
 
-	/* Whoever adds the first bio queues this work. */
+	/* This work is queued again when a bio is added to the empty list. */
 	if (!READ_ONCE(dev->waiting.head))
 		return false;
 	spin_lock_irqsave(&dev->res->st.lock, irq);

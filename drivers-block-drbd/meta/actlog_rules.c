@@ -261,8 +261,8 @@ int drbd_al_range_init(struct drbd_al_range *range, u64 sector, u32 bytes)
 
 /*
  * Reference @range if it lies in one active extent. The caller holds the lock
- * or rcu_read_lock(). Whoever replaces the log, or relies on drbd_al_used()
- * being 0, must stop new calls and wait for a grace period first.
+ * or rcu_read_lock(). Before replacing the log, or relying on drbd_al_used()
+ * being 0, stop new calls and wait for a grace period.
  */
 bool drbd_al_try_get(struct drbd_al *al, struct drbd_al_range *range)
 {

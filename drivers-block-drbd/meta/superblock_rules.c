@@ -882,8 +882,8 @@ u32 drbd_md_lost_slots(const struct drbd_sb *sb)
 /*
  * Mask of the peers that may have been resync source when this node crashed.
  * The attach merges their bits into all other slots. To include a source that
- * was lost just before, whoever writes the superblock of an Inconsistent disk
- * must keep DRBD_MDF_PEER_CONNECTED set until the bitmap has been written.
+ * was lost just before, the superblock of an Inconsistent disk must keep
+ * DRBD_MDF_PEER_CONNECTED set until the bitmap has been written.
  *
  * A block that is resynced from peer A also gets its bit set for any peer B
  * that lacks it, but a crash loses that bit unless the page was written. The

@@ -52,7 +52,7 @@ static void drbd_tcp_close(struct drbd_transport *t, long linger)
 	drbd_tcp_swap_streams(tcp, s);
 	/*
 	 * drbd_tcp_drain() waits for the peer, which must not hold up changes
-	 * of paths and options. tcp->path is established, so nobody removes it.
+	 * of paths and options. tcp->path cannot be removed while established.
 	 */
 	mutex_unlock(&t->path_lock);
 	drbd_tcp_drain(s[DRBD_DATA_STREAM], linger);
