@@ -85,6 +85,7 @@ def test_verify_finds_exactly_what_differs(cluster):
         in_sync(lab, resource)
         assert peer_device(resource, bad, good)["received"] - before == len(blocks) * BLOCK // 1024
         assert out_of_sync(resource, good, bad) == 0
+        assert out_of_sync(resource, bad, third) == 0, "the repaired disk could become the source of the third"
         assert_identical(resource)
     finish(lab, resource)
 

@@ -235,6 +235,7 @@ static void bm_account(struct drbd_bitmap *bm, unsigned int slot,
 	bm->weight[slot] += set;
 	bm->weight[slot] -= cleared;
 	if (!bm->weight[slot]) {
+		bm->verified &= ~BIT(slot);
 		bm->grown &= ~BIT(slot);
 		bm->writers[slot] = 0;
 	}

@@ -520,6 +520,10 @@ static void drbd_resync_inherit_owed(struct drbd_peer_device *pd)
 		dev->synced |= ~drbd_node_mask(node);
 	if (sp->new.repl != DRBD_R_WF_BITMAP_T)
 		return;
+	pd->resync.repair_bits = 0;
+	if (READ_ONCE(dev->bm.verified) & slot &&
+	    drbd_uuid_equal(dev->uuids.current_uuid, pd->uuids.current_uuid))
+		pd->resync.repair_bits = drbd_volume_out_of_sync(dev, node);
 	if (sp->old.repl == DRBD_R_OFF || role == DRBD_ROLE_PRIMARY ||
 	    !drbd_uuid_equal(dev->uuids.current_uuid, pd->uuids.current_uuid))
 		dev->relays = 0;

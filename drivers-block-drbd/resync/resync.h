@@ -283,6 +283,8 @@ void drbd_ov_end(struct drbd_peer_device *pd);
 void drbd_ov_lost(struct drbd_peer_device *pd);
 void drbd_ov_work(struct drbd_peer_device *pd, bool due);
 void drbd_ov_done(struct drbd_peer_device *pd);
+void drbd_ov_bitmap_received(struct drbd_peer_device *pd);
+u32 drbd_ov_repair_skips(struct drbd_peer_device *pd);
 void drbd_ov_fill_stats(struct drbd_peer_device *pd,
 			struct drbd_peer_device_state *to);
 void drbd_ov_dagtag_reached(struct drbd_rs *rs, bool lost);

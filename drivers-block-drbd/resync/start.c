@@ -297,6 +297,7 @@ static void drbd_bitmap_received(struct drbd_peer_device *pd)
 		r->todo |= DRBD_RESYNC_REPLY_BITMAP;
 		r->start_target = true;
 		r->rx_done = true;
+		drbd_ov_bitmap_received(pd);
 	} else if (repl == DRBD_R_WF_BITMAP_S) {
 		r->todo |= DRBD_RESYNC_START;
 		r->start_target = false;

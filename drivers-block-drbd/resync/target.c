@@ -390,9 +390,12 @@ static void drbd_rs_target_update_bitmap(struct drbd_rs *rs, int actions)
 	struct drbd_device *dev = pd->dev;
 	int node = pd->conn->node_id;
 
-	if (actions & DRBD_RS_SET_ALL)
-		drbd_oos_update(dev, GENMASK(dev->bm.layout.slots - 1, 0), 0,
-				rs->iv.first, rs->bytes);
+	if (actions & DRBD_RS_SET_ALL) {
+		u32 slots = GENMASK(dev->bm.layout.slots - 1, 0);
+
+		slots &= ~drbd_ov_repair_skips(pd);
+		drbd_oos_update(dev, slots, 0, rs->iv.first, rs->bytes);
+	}
 	/*
 	 * With the source disconnected, drbd_md_resync_peers() cannot recover
 	 * these bits after a crash. Have them written before the data.

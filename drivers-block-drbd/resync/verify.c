@@ -175,6 +175,51 @@ void drbd_ov_work(struct drbd_peer_device *pd, bool due)
 	drbd_put_ldev(pd->dev);
 }
 
+/*
+ * Merging the source's bitmap has removed its slot from &drbd_bitmap.verified.
+ * Undo that if it has added no bit.
+ */
+void drbd_ov_bitmap_received(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	int slot = dev->uuids.slots[pd->conn->node_id].bitmap_index;
+	u64 bits = pd->resync.repair_bits;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	guard(spinlock)(&dev->bm_lock);
+	if (bits && bits == drbd_bm_weight(&dev->bm, slot))
+		dev->bm.verified |= drbd_bm_slot_mask(slot);
+}
+
+/*
+ * The slots in which a resync from @pd need not mark what it writes. If it only
+ * repairs what a verify has found, it brings nothing new for UpToDate peers.
+ * Bits for them could make this disk their source, although it was just found
+ * to be damaged.
+ */
+u32 drbd_ov_repair_skips(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	const struct drbd_uuid_slot *slots = dev->uuids.slots;
+	const struct drbd_state_vector *s = &dev->res->st.s;
+	int d = drbd_states_dev(&dev->res->st, dev->volume);
+	u32 skip = drbd_bm_slot_mask(slots[pd->conn->node_id].bitmap_index);
+	unsigned int c;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	if (!(READ_ONCE(dev->bm.verified) & skip))
+		return 0;
+	for (c = 0; c < s->nconn; c++) {
+		int slot = slots[s->conn[c].node_id].bitmap_index;
+
+		if (drbd_state_pd(s, d, c)->old.disk == DRBD_D_UP_TO_DATE)
+			skip |= drbd_bm_slot_mask(slot);
+	}
+	return skip;
+}
+
 /* Fill in the verify progress for user space. */
 void drbd_ov_fill_stats(struct drbd_peer_device *pd,
 			struct drbd_peer_device_state *to)

@@ -384,6 +384,8 @@ struct drbd_resync {
 	bool rx_done;
 	bool exchanged;		/* we became the source from WFBitMapS */
 	struct drbd_online_verify verify;
+	/* bits set on entering WFBitMapT, if all are from an online verify */
+	u64 repair_bits;
 	struct drbd_recheck recheck;
 	/* the peer sent P_OUT_OF_SYNC: where bits are set, we lack its data */
 	bool lacks;

@@ -626,7 +626,7 @@ static void do_outdate(struct life *life, struct step *s)
 
 static void do_invalidate(struct life *life, struct step *s)
 {
-	GIVE_UP(life, s->node, s->vol, NONE, invalidate, &(struct drbd_invalidate_parms){ DRBD_UNSET, true });
+	GIVE_UP(life, s->node, s->vol, NONE, invalidate, &(struct drbd_invalidate_parms){ DRBD_UNSET, !flag(s, "marked") });
 }
 
 static void do_invalidate_peer(struct life *life, struct step *s)
@@ -1003,7 +1003,7 @@ static const struct verb verbs[] = {
 	{ "drop-disk", "N", "detach for good, and free its bitmap slots", .command = do_drop_disk },
 	{ "swap-disk", "N#", "detach, wait ms, free its bitmap slots, add-disk", .command = do_swap_disk },
 	{ "outdate", "Nv", "", .command = do_outdate },
-	{ "invalidate", "Nv", "", .command = do_invalidate },
+	{ "invalidate", "Nv [marked]", "marked: --reset-bitmap=no", .command = do_invalidate },
 	{ "invalidate-remote", "Npv", "", .command = do_invalidate_peer },
 	{ "verify", "Npv", "", .command = do_verify },
 	{ "pause-sync", "Npv", "", .command = do_pause },
