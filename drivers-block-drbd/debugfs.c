@@ -196,7 +196,8 @@ static void show_request_wait(struct seq_file *m, const struct drbd_request *r)
 	struct drbd_request_wait wait;
 
 	drbd_request_wait(r, &wait);
-	seq_printf(m, "%s%s%s%s%s", wait.begin ? " start" : "",
+	seq_printf(m, "%s%s%s%s%s%s", wait.begin ? " start" : "",
+		   wait.barrier ? " barrier" : "",
 		   wait.disk ? " disk" : "", wait.resume ? " resume-io" : "",
 		   wait.generation ? " generation" : "",
 		   wait.older ? " older" : "");
@@ -355,6 +356,9 @@ static int resource_state_show(struct seq_file *m, void *unused)
 	for (d = 0; d < snap->n_devices; d++) {
 		const struct drbd_device_state *dev = &snap->devices[d];
 
+		/* An object that is being created or deleted is left blank. */
+		if (!dev->resource[0])
+			continue;
 		seq_printf(m, "  volume:%u minor:%u disk:%s quorum:%s\n",
 			   dev->volume, dev->minor, drbd_disk_name(dev->disk),
 			   str_yes_no(dev->has_quorum));
@@ -363,6 +367,8 @@ static int resource_state_show(struct seq_file *m, void *unused)
 		const struct drbd_connection_state *conn =
 			&snap->connections[c];
 
+		if (!conn->resource[0])
+			continue;
 		seq_printf(m, "  %s node-id:%u connection:%s role:%s\n",
 			   conn->name, conn->peer_node_id,
 			   drbd_conn_name(conn->cstate),
@@ -371,6 +377,8 @@ static int resource_state_show(struct seq_file *m, void *unused)
 			const struct drbd_peer_device_state *pd =
 				&snap->peer_devices[d * snap->n_connections + c];
 
+			if (!pd->resource[0])
+				continue;
 			seq_printf(m, "    volume:%u replication:%s peer-disk:%s\n", pd->volume,
 				   drbd_repl_name(pd->repl), drbd_disk_name(pd->disk));
 		}
@@ -830,6 +838,7 @@ struct resync_request_snapshot {
 	u64 sector;
 	u32 bytes;
 	bool parked;
+	bool dagtag;	/* @parked for a dagtag, not by the throttle */
 };
 
 static const char *const resync_waits[] = {
@@ -854,6 +863,7 @@ static unsigned int snapshot_resync_requests(const struct list_head *list, bool 
 		seen[n++] = (struct resync_request_snapshot) {
 			.target = target, .state = rs->r.state, .sector = rs->iv.first,
 			.bytes = rs->bytes, .parked = !list_empty(&rs->parked),
+			.dagtag = rs->parked_until,
 		};
 	}
 	return n;
@@ -879,8 +889,9 @@ static int resync_requests_show(struct seq_file *m, void *unused)
 		seq_printf(m, "%s\t%llu\t%u\t%s\n",
 			   seen[i].target ? "target" : "source", seen[i].sector,
 			   seen[i].bytes >> SECTOR_SHIFT,
-			   seen[i].parked ? "writes of another node" :
-					    resync_waits[seen[i].state]);
+			   !seen[i].parked ? resync_waits[seen[i].state] :
+			   seen[i].dagtag ? "writes of another node" :
+					    "throttle");
 	kfree(seen);
 	return 0;
 }

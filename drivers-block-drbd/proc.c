@@ -294,8 +294,8 @@ static void drbd_proc_show_states(struct seq_file *m,
 		   cstate == DRBD_C_STANDALONE ?
 		   ' ' : " ABC"[conn->conf.wire_protocol & 3],
 		   drbd_state_suspended(s, DRBD_OLD) ? 's' : 'r',
-		   v->resync_susp_dependency || v->resync_susp_max_parallel ?
-		   'a' : '-',
+		   drbd_state_resync_susp_dep(s, d, c, DRBD_OLD) ||
+		   v->resync_susp_max_parallel ? 'a' : '-',
 		   v->resync_susp_peer ? 'p' : '-',
 		   v->resync_susp_user ? 'u' : '-',
 		   dev->actlog.memory && !dev->disk_conf.bitmap ? 's' : '-');

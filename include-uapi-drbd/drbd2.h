@@ -410,8 +410,8 @@ enum drbd2_state_change_action {
  * @DRBD2_STATE_RESULT_PRIMARY_READER: A read-only opener prevents the
  *   promotion of another node.
  * @DRBD2_STATE_RESULT_TIMEOUT: The peers did not reply within twopc-timeout.
- * @DRBD2_STATE_RESULT_WEAKLY_CONNECTED: A Primary would not be directly
- *   connected to another one.
+ * @DRBD2_STATE_RESULT_WEAKLY_CONNECTED: Two Primaries would have no direct
+ *   connection.
  * @DRBD2_STATE_RESULT_NO_QUORUM: The node has no quorum.
  * @DRBD2_STATE_RESULT_ATTACH_NO_BITMAP: A peer keeps no bitmap for this node,
  *   so it cannot attach.

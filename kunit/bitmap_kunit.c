@@ -359,7 +359,7 @@ static void bitmap_update_test(struct kunit *test)
 	drbd_bm_set(bm, 2, range_of(15, 16));
 	drbd_bm_set(bm, 31, range_of(10, 13));
 	/*
-	 * Slots 0, 1: clear (0 is empty). 2: set, partly new. 31: already set.
+	 * Slots 0, 1: clear (0 is empty). 2: set, all new. 31: already set.
 	 */
 	changed = drbd_bm_update(bm, 0x80000004, range_of(10, 13), 0x3, range_of(11, 12));
 	KUNIT_EXPECT_EQ(test, changed.set, 0x4);

@@ -54,7 +54,8 @@ static const struct drbd_commands *fake_commands(void)
 /* Listeners would get made-up events, and the tests real ones. */
 static void drbd_test_skip_if_in_use(struct kunit *test)
 {
-	struct drbd_resource *res = drbd_resource_next("");
+	char cursor[DRBD_NAME_SIZE] = "";
+	struct drbd_resource *res = drbd_resource_next(cursor);
 
 	if (!res)
 		return;

@@ -7,6 +7,7 @@
 
 #include <linux/cred.h>
 
+#include "../netlink/family.h"
 #include "nl_drbd2.h"
 #include "nl_options.h"
 
@@ -270,6 +271,11 @@ static void drbd2_events_test(struct kunit *test)
 	msg = drbd_test_receive(b);
 	KUNIT_ASSERT_NOT_NULL(test, msg);
 	KUNIT_EXPECT_NULL(test, drbd_test_find(b, msg, 2, 16, 2));
+
+	/* A lost event is reported at once. */
+	drbd_nl_multicast(drbd_nl_drbd2.family, NULL, -ENOMEM);
+	KUNIT_EXPECT_NULL(test, drbd_test_receive(b));
+	KUNIT_EXPECT_EQ(test, b->left, -ENOBUFS);
 }
 
 static struct kunit_case drbd2_lists_cases[] = {

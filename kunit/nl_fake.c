@@ -358,15 +358,17 @@ void drbd_fake_peer_device(struct drbd_peer_device_state *state, unsigned int n,
 	state->uuid_flags = 124;
 }
 
-static struct drbd_resource *on_resource_next(const char *after)
+static struct drbd_resource *on_resource_next(char *cursor)
 {
 	char name[DRBD_NAME_SIZE];
 	unsigned int n;
 
 	for (n = 0; n < drbd_fake.resources; n++) {
 		name_it(name, n);
-		if (strcmp(name, after) > 0)
+		if (strcmp(name, cursor) > 0) {
+			strscpy(cursor, name, DRBD_NAME_SIZE);
 			return on_resource_get(name);
+		}
 	}
 	return NULL;
 }

@@ -2,8 +2,10 @@
 /*
  * KUnit tests of family drbd version 2, the dialect of drbd-utils 9
  *
- * Numbers are spelled out, so that a change of the ABI fails a test. Their
- * names are in netlink/drbd_v2.h; the result 101 is DRBD_NO_ERROR.
+ * Numbers are spelled out, so that a change of the ABI fails a test. Message
+ * types and nests are named in netlink/drbd_v2.h, results such as 101
+ * (DRBD_NO_ERROR) in state/option_rules.h. For the attributes in a nest, see
+ * the tables in netlink/drbd_v2.c.
  */
 
 #include <kunit/test-bug.h>

@@ -81,11 +81,11 @@ static const struct row local_rows[] = {
 	{ "abort again", W, "13", "", LP | LA,
 	  EV(LOCAL_ABORT), 0, "", LP | LA, 0, 0, 0, 0 },
 	/*
-	 * The master bio is not complete yet; its completion drops the
-	 * reference.
+	 * No count changes: the abort has already dropped the reference that
+	 * the local bio held on the completion.
 	 */
 	{ "local-ok: aborted", W, "13", "", LP | LA,
-	  EV(LOCAL_OK), 0, "", LC | LK | LA, 0, 0, 0, FX(LOCAL_LATE) },
+	  EV(LOCAL_OK), 0, "", LC | LA, 0, 0, 0, FX(LOCAL_LATE) },
 	{ "write error: aborted", W, "13", "", LP | LA,
 	  EV(LOCAL_WRITE_ERROR), 0, "", LC | LA, 0, 0, 0, FX(LOCAL_LATE) },
 };

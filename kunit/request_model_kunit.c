@@ -59,8 +59,8 @@ struct entry {
 	bool write;
 	bool local_ok;
 	bool submitted;
-	bool held;
-	bool doubt;
+	bool held;	/* waits until I/O resumes */
+	bool doubt;	/* a resync may have undone it on a lost peer */
 	bool completed;
 	bool settled;
 	bool unlogged;

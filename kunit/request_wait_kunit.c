@@ -70,8 +70,21 @@ static void wait_test(struct kunit *test)
 	}
 }
 
+/* An empty flush needs neither the activity log nor an interval. */
+static void wait_flush_test(struct kunit *test)
+{
+	struct drbd_request_wait wait;
+	struct drbd_request req;
+
+	drbd_request_init(&req, W, 0);
+	drbd_request_wait(&req, &wait);
+	KUNIT_EXPECT_FALSE(test, wait.begin);
+	KUNIT_EXPECT_TRUE(test, wait.barrier);
+}
+
 static struct kunit_case request_wait_cases[] = {
 	KUNIT_CASE(wait_test),
+	KUNIT_CASE(wait_flush_test),
 	{}
 };
 

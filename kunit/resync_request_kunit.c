@@ -71,6 +71,7 @@ static const struct granularity_row granularities[] = {
 	{ "as large as possible", 65536, 1048576, 64 << 20, 1048576 },
 	{ "divides a larger one", 65536, 2097152, 64 << 20, 1048576 },
 	{ "does not divide it", 65536, 1572864, 64 << 20, 0 },
+	{ "no power of two", 65536, 327680, 64 << 20, 262144 },
 	{ "disk cannot", 65536, 4096, 0, 0 },
 	{ "unknown granularity", 1000, 0, 1048576, 1024 },
 	{ "nothing overflows", U32_MAX, 0x80000001U, U64_MAX, 0 },
@@ -140,6 +141,8 @@ static const struct tick_row ticks[] = {
 	  65536, 8, { { 0, 4 }, { 32, 4 } }, 36 },
 	{ "thin, budget too small", { { 0, 40 } }, 12, 12, 65536, 2,
 	  { { 0, 16 } }, 16 },
+	{ "thin, granule below the unit", { { 0, 32 } }, 12, 16, 4096, 64,
+	  { { 0, 16 }, { 16, 16 } }, 4096 },
 };
 
 KUNIT_ARRAY_PARAM_DESC(tick, ticks, name);
@@ -168,7 +171,8 @@ static void request_tick_test(struct kunit *test)
 		KUNIT_EXPECT_EQ(test, piece.sector, piece.bit << (row->own_shift - 9));
 		KUNIT_EXPECT_EQ(test, piece.size, row->pieces[i].blocks << row->own_shift);
 		KUNIT_EXPECT_EQ(test, piece.thin,
-				row->granularity && piece.size == row->granularity);
+				row->granularity &&
+				piece.size == max(row->granularity, 1U << row->peer_shift));
 	}
 	KUNIT_EXPECT_FALSE(test, drbd_resync_next_range(&scan, &tick, false, &piece));
 	KUNIT_EXPECT_EQ(test, scan.cursor, row->cursor);

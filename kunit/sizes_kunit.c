@@ -218,6 +218,8 @@ static const struct receive_row receive_rows[] = {
 	{ "small disk attached", EMPTY(20, 0, 20), IS_UP(30, 30, GOOD), SMALL, 20 },
 	{ "small disk behind a peer", DATA(20, 0, 20), IS_UP(30, 30, GOOD), SMALL, 20 },
 	{ "stale size of a client", CLIENT(20, 0, 20), IS_UP(30, 30, GOOD), OK, 30 },
+	{ "stale setting of a client", CLIENT(20, 20, 20), IS_UP(30, 30, GOOD, USER(30)), OK, 30,
+		30 },
 	{ "does not fit", DATA(50, 0, 40), IS_UP(30, 30, GOOD), DRBD_SIZE_TOO_BIG, 30 },
 	{ "no growth while connected", DATA(50, 0, 20), IS_UP(20, 30, GOOD, ALL), OK, 20 },
 	{ "size reset", DATA(50, 0, 20), IS_UP(20, 30, GOOD, USER(20)), OK, 20, 0 },

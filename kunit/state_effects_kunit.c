@@ -177,6 +177,10 @@ static const struct effect_row effect_rows[] = {
 	  "c1.peer=Pri p0.repl=StartingSyncS p0.pdsk=Inconsistent", "p0.repl=SyncSource", 0,
 	  "CLEAR_SYNC_MARKS/0@1 RESYNC_INIT/0@1 PEER_WRITES_OOS/0@2", "",
 	  "SEND_STATE/0@1 RESYNC_START/0@1 MD_SYNC/0 COMPLETE" },
+	{ "resync as source, the Primary is demoted", 2, 1,
+	  "c1.peer=Pri p0.repl=SyncSource p0.pdsk=Inconsistent", "c1.peer=Sec", 0,
+	  "PEER_WRITES_OOS/0@2 MD_DIRTY/0", "",
+	  "SEND_UUIDS/0@1 SEND_UUIDS/0@1=1 SEND_UUIDS/0@2 WRITE_BITMAP/0 MD_SYNC/0 COMPLETE" },
 	{ "resync as target", 2, 1, "p0.repl=WFBitMapT disk=Outdated c1.peer=Pri",
 	  "p0.repl=SyncTarget", 0,
 	  "CLEAR_SYNC_MARKS/0@1 RESYNC_INIT/0@1 FLUSH_ROUND/0 EXPECT_FLUSH/0@2=6 MD_DIRTY/0",
@@ -462,6 +466,17 @@ static const struct effect_row effect_rows[] = {
 	{ "one volume is not fenced", 1, 2, "OFF0 role=Pri c0.susp_fen=1\n"
 	  "c0.fencing=resource-and-stonith", "p0.pdsk=Outdated", 0, "MD_DIRTY/0", "",
 	  "MD_SYNC/0 MD_SYNC/1 COMPLETE" },
+	{ "resync ends in Consistent, with fencing", 1, 1,
+	  "disk=Inconsistent p0.repl=SyncTarget p0.pdsk=Consistent c0.fencing=resource-only",
+	  "disk=Consistent p0.repl=Established", 0, "MD_DIRTY/0", "",
+	  "SEND_UUIDS/0@1 RESUME_NEXT/0@1 WRITE_BITMAP_SLOT/0@1 SEND_STATE/0@1\n"
+	  "RESYNC_DRAIN/0@1 MD_SYNC/0 LOST_PEER_TWOPC COMPLETE" },
+	{ "resync ends in Consistent, an absent node may be newer", 2, 1,
+	  "disk=Inconsistent p0.repl=SyncTarget p0.pdsk=Consistent c0.fencing=resource-only\n"
+	  "OFF1 c1.fencing=resource-only slot2=0x80000014",
+	  "disk=Consistent p0.repl=Established", 0, "MD_DIRTY/0", "",
+	  "SEND_UUIDS/0@1 RESUME_NEXT/0@1 WRITE_BITMAP_SLOT/0@1 SEND_STATE/0@1\n"
+	  "RESYNC_DRAIN/0@1 MD_SYNC/0 COMPLETE" },
 	{ "reconciled", 2, 1, "disk=Consistent p0.repl=WFBitMapS p0.pdsk=Consistent\n"
 	  "p0.+reconcile_owed p1.pdsk=Consistent",
 	  "p0.repl=Established", 0, "LOST_PEER_TWOPC",

@@ -393,6 +393,23 @@ static void source_follows_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_state_source_follows(&w->s, 1, 1, DRBD_NEW));
 }
 
+static void inconsistent_source_test(struct kunit *test)
+{
+	struct world *w = new_world(test);
+	struct drbd_state_pd *pd = drbd_state_pd(&w->s, 1, 0);
+
+	w->s.new.role = DRBD_ROLE_PRIMARY;
+	w->dev[1].new.disk = DRBD_D_INCONSISTENT;
+	drbd_state_pd(&w->s, 1, 1)->new.disk = DRBD_D_UP_TO_DATE;
+	pd->new.repl = DRBD_R_PAUSED_SYNC_T;
+	pd->new.replication = true;
+	pd->new.disk = DRBD_D_UP_TO_DATE;
+	KUNIT_EXPECT_FALSE(test, drbd_state_resync_rolls_back(&w->s, 1, 0));
+	/* it gets the new writes, but may lack earlier ones */
+	pd->new.disk = DRBD_D_INCONSISTENT;
+	KUNIT_EXPECT_TRUE(test, drbd_state_resync_rolls_back(&w->s, 1, 0));
+}
+
 static void error_io_test(struct kunit *test)
 {
 	struct world *w = new_world(test);
@@ -448,6 +465,7 @@ static struct kunit_case state_cases[] = {
 	KUNIT_CASE_PARAM(blocks_io_test, blocks_io_gen_params),
 	KUNIT_CASE_PARAM(replicates_test, replicates_gen_params),
 	KUNIT_CASE(source_follows_test),
+	KUNIT_CASE(inconsistent_source_test),
 	KUNIT_CASE(error_io_test),
 	KUNIT_CASE(repl_test),
 	{}

@@ -499,7 +499,7 @@ static inline enum drbd_rv rows_change(struct rows_world *w, unsigned int flags,
 	return drbd_state_validate(&w->s, flags, why);
 }
 
-/* Expect the new copies to equal those of another vector. */
+/* Expect the rows_fields[] of the new copies to equal those of @want. */
 static inline void rows_expect(struct kunit *test, const struct rows_world *is,
 			       const struct rows_world *want)
 {

@@ -44,6 +44,9 @@ static const struct rule_row rule_rows[] = {
 	  "disk=UpToDate" },
 	{ "negotiation: source", 1, "disk=Negotiating p0.neg=WFBitMapS p0.pdsk=Outdated", "",
 	  DRBD_CHG_FORCE_RECALC, "disk=UpToDate p0.repl=WFBitMapS" },
+	{ "negotiation: source without the exposed UUID", 1,
+	  "role=Pri disk=Negotiating p0.neg=WFBitMapS exposed=0x7770", "", DRBD_CHG_FORCE_RECALC,
+	  "disk=UpToDate p0.repl=WFBitMapS p0.pdsk=Consistent" },
 	{ "negotiation: metadata Outdated", 1,
 	  "disk=Negotiating p0.pdsk=Outdated p0.neg=Established\n"
 	  "md_flags=1", "", DRBD_CHG_FORCE_RECALC, "disk=Outdated" },
@@ -229,6 +232,12 @@ static const struct rule_row rule_rows[] = {
 	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=Consistent", 0, "" },
 	{ "upgrade with peer", 1, "disk=Consistent p0.pdsk=Consistent", "p0.pdsk=UpToDate", 0,
 	  "disk=UpToDate" },
+	{ "upgrade with peer: not behind a Primary without a disk", 2,
+	  "disk=Consistent p0.pdsk=Consistent c1.peer=Pri p1.pdsk=Diskless p1.peer_uuid=0x2000",
+	  "p0.pdsk=UpToDate", 0, "" },
+	{ "upgrade on connect: not behind a Primary with a disk", 2,
+	  "OFF0 disk=Consistent c1.peer=Pri p1.peer_uuid=0x2000",
+	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=Diskless", 0, "" },
 	{ "upgrade with peer: not while unstable", 1,
 	  "disk=Consistent p0.pdsk=Consistent p0.stable=0", "p0.pdsk=UpToDate", 0, "" },
 	{ "diskless Primary: while syncing from another", 2,
@@ -246,6 +255,9 @@ static const struct rule_row rule_rows[] = {
 	{ "diskless Primary: another one has moved on", 2,
 	  "OFF0 disk=Outdated c1.peer=Pri p1.pdsk=Diskless p1.peer_uuid=0x2000",
 	  "c0.cs=Connected c0.peer=Pri p0.repl=Established p0.pdsk=Diskless", 0, "" },
+	{ "diskless Primary: another one has seen no data", 2,
+	  "OFF0 disk=Outdated c1.peer=Pri p1.pdsk=Diskless p1.peer_uuid=0",
+	  "c0.cs=Connected c0.peer=Pri p0.repl=Established p0.pdsk=Diskless", 0, "disk=UpToDate" },
 	{ "attaching Primary, other data", 2,
 	  "role=Pri disk=Attaching exposed=0x1000 p0.pdsk=Outdated p0.peer_uuid=0x2000",
 	  "p0.pdsk=UpToDate", 0, "p0.pdsk=Consistent" },
@@ -261,6 +273,14 @@ static const struct rule_row rule_rows[] = {
 	{ "diskless, other data: while the disk of a Primary is bad", 2, "role=Pri exposed=0x7770\n"
 	  "disk=Inconsistent p1.peer_uuid=0x7770 p0.pdsk=Consistent p0.+lags", "p0.pdsk=UpToDate",
 	  0, "p0.pdsk=Consistent" },
+	{ "diskless, other data: the peer has missed an unused UUID", 2, "role=Pri exposed=0x7770\n"
+	  "disk=Inconsistent p1.peer_uuid=0x7770 p0.pdsk=Outdated", "p0.pdsk=UpToDate",
+	  0, "p0.pdsk=Consistent" },
+	{ "diskless, other data: missed UUID, no RS_SKIP_UUID", 2, "role=Pri exposed=0x7770\n"
+	  "disk=Inconsistent p1.peer_uuid=0x7770 p0.pdsk=Outdated c0.features=0",
+	  "p0.pdsk=UpToDate", 0, "p0.pdsk=Consistent" },
+	{ "diskless, other data: no good disk has the unused UUID", 1, "role=Pri exposed=0x7770\n"
+	  "disk=Inconsistent p0.pdsk=Outdated", "p0.pdsk=UpToDate", 0, "" },
 	{ "diskless, other data: predecessor UUID", 1,
 	  "OFF0 role=Pri disk=Diskless p0.peer_uuid=0x2000 p0.+predecessor",
 	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=UpToDate", DRBD_CHG_HARD, "" },

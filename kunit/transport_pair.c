@@ -70,7 +70,7 @@ static const struct drbd_transport_owner_ops test_owner_ops = {
 	.send_timed_out = test_send_timed_out,
 };
 
-/* Short timeouts only make the tests faster. */
+/* Timeouts are short to make the tests fast; see also test_node.patience. */
 static const struct drbd_transport_conf test_conf = {
 	.connect_int = 1,
 	.ping_timeo = 2,
@@ -165,6 +165,7 @@ struct test_node *drbd_pair_node_create(struct kunit *test, int nr)
 
 	KUNIT_ASSERT_NOT_ERR_OR_NULL(test, t);
 	node->t = t;
+	node->patience = 10 * TEST_LIMIT / HZ / test_conf.timeout;
 	node->seed = 100 + nr;
 	node->peer_seed = 100 + (nr ^ 1);
 	drbd_transport_set_rcvtimeo(t, DRBD_DATA_STREAM, TEST_LIMIT);

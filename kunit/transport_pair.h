@@ -43,7 +43,7 @@
  * @closed_at: @control_got at that time
  * @timeouts: of the control stream
  * @path_events: number of path_event callbacks
- * @patience: number of send timeouts to tolerate
+ * @patience: number of send timeouts to tolerate; by default TEST_LIMIT in all
  * @send_timeouts: number of send timeouts so far
  * @bytes: how much @fn sends or receives
  */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests for the rules of establishing TCP connections
+ * KUnit tests for the first packet of a TCP socket
  */
 
 #include <kunit/test.h>

@@ -274,6 +274,7 @@ static void stream_truncated_test(struct kunit *test)
 
 	small_buffers(a);
 	small_buffers(b);
+	a->patience = 0;
 	a->bytes = SZ_64M;
 	KUNIT_ASSERT_EQ(test, flood_fn(a), -EAGAIN);
 	conf.sndbuf_size = SZ_16M;
@@ -297,7 +298,6 @@ static void stream_patience_test(struct kunit *test)
 
 	small_buffers(a);
 	small_buffers(b);
-	a->patience = INT_MAX;
 	a->bytes = 200 * 5000;
 	drbd_pair_start(a, signalled_fn);
 	test_wait(a, atomic_read(&a->send_timeouts) >= 2);
@@ -321,7 +321,6 @@ static void stream_abort_test(struct kunit *test)
 
 	small_buffers(a);
 	small_buffers(b);
-	a->patience = INT_MAX;
 	a->bytes = SZ_64M;
 	drbd_pair_start(a, flood_fn);
 	test_wait(a, atomic_read(&a->send_timeouts) >= 1);
@@ -438,6 +437,7 @@ static void stream_drop_test(struct kunit *test)
 
 	KUNIT_ASSERT_NOT_NULL(test, page);
 	small_buffers(b);
+	a->patience = 0;
 	while (!err) {
 		drbd_transport_send_begin(a->t, DRBD_DATA_STREAM);
 		err = drbd_transport_send_buf(a->t, DRBD_DATA_STREAM, page, PAGE_SIZE, 0);

@@ -424,6 +424,7 @@ static void twopc_incapable_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, commit->flags, has);
 	KUNIT_EXPECT_EQ(test, commit->primary_nodes, 2);
 
+	/* Only a resource without volumes is promoted without data. */
 	b->env.data_access = false;
 	start(b, &promote);
 	yes(b, 0, 0, 0);

@@ -23,7 +23,7 @@
  * @resize: nodes may resize
  * @connect: nodes may connect and disconnect
  * @refuse: some nodes refuse, or handshakes fail
- * @cuts: links break and come back
+ * @cuts: links break; with @connect, they come back
  * @hangs: links break without notice for 20 to 40 s; twopc-timeout is 30 s
  */
 struct mesh {

@@ -140,7 +140,7 @@ struct sim_record {
  * @record: for each transaction
  * @packet: packets
  * @acts: actions of the current event
- * @reply_to: node whose packet is handled, else -1
+ * @reply_to: sender of the packet that was delivered last
  * @node: the nodes
  * @log: packets as text
  * @len: length of @log

@@ -62,7 +62,9 @@ static const struct rotate_row rotates[] = {
 	{ "the absent node was not ready", { T, ALL_ONES, T, ALL_ONES }, DRBD_D_CONSISTENT, U,
 		false },
 	{ "the absent node was being synced", { T, ALL_ONES, T, ALL_ONES }, DRBD_D_UNKNOWN, U,
-		false, .syncing = true },
+		true, .syncing = true },
+	{ "the absent node was Inconsistent", { T, ALL_ONES, T, ALL_ONES }, DRBD_D_INCONSISTENT, A,
+		true },
 	{ "an 8.4 peer has no slots", { T, ALL_ONES, 0, ALL_ONES }, DRBD_D_OUTDATED, T, false,
 		.proto = 101 },
 };

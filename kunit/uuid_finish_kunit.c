@@ -116,6 +116,12 @@ static void finish_target_test(struct kunit *test)
 	f->view[1].bitmap[2] = A;
 	f->view[2].current_uuid = E;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_resync_finished(&f->ids, &f->env, 1, T, 5), 4);
+	/* Or it is at the source's bitmap UUID for node 0. */
+	f->view[1].bitmap[0] = T;
+	f->view[1].bitmap[2] = A;
+	f->view[2].current_uuid = T;
+	KUNIT_ASSERT_FALSE(test, drbd_uuid_in_history(f->view[1].history, T));
+	KUNIT_EXPECT_EQ(test, drbd_uuid_resync_finished(&f->ids, &f->env, 1, T, 5), 4);
 }
 
 /* Node 2, when node 0 has been synced from node 1, from generation T through A to C */

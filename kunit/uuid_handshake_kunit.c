@@ -148,6 +148,12 @@ static const struct hs_row rows[] = {
 	{ "discard, ambiguous", XD, GO, "TS", WFT, DRBD_BITMAP_SET, .discard = { 1, 0 },
 		.notices = SB_SOLVED },
 	{ "discard at the peer", XA, GO, "SB", WFS, .discard = { 0, 1 }, .notices = SB_SOLVED },
+	{ "discard, Inconsistent there", XA, DISC, "XD", .discard = { 1, 0 }, .disk = { UTD, INC },
+		.notices = SB_NOTICE },
+	{ "discard at the peer, Inconsistent", XA, DISC, "XD", .discard = { 0, 1 },
+		.disk = { INC, UTD }, .notices = SB_NOTICE },
+	{ "discard, Inconsistent", XA, GO, "TB", WFT, .discard = { 1, 0 }, .disk = { INC, UTD },
+		.notices = SB_SOLVED },
 	{ "discard on both", XA, DISC, "XD", .discard = { 1, 1 }, .notices = SB_NOTICE },
 	{ "discard against the policy", XA, GO, "TB", WFT, .discard = { 1, 0 },
 		.policy = { DRBD_ASB_DISCARD_REMOTE },
@@ -342,6 +348,23 @@ static void handshake_revert_two_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, ids->slots[third].uuid, 0);
 }
 
+/* The same, but it is in the history. The next comparison is no split brain. */
+static void handshake_revert_history_test(struct kunit *test)
+{
+	static const struct hs_row row = { "", "C=a H=b,c", "C=b H=c", .proto = 124 };
+	struct drbd_handshake *h = make_handshake(test, &row);
+	struct drbd_peer_uuids *view = (struct drbd_peer_uuids *)h->c.view;
+	struct drbd_uuids *ids = (struct drbd_uuids *)h->c.ids;
+	struct drbd_uuid_decision d;
+
+	ids->slots[h->c.peer].confirmed = ids->history[1];
+	drbd_uuid_compare_fix(ids, view, h->c.peer, DRBD_FIX_REVERT_SELF, 0);
+	h->c.self = ids->current_uuid;
+	h->c.sent = false;
+	drbd_uuid_compare(&h->c, &d);
+	expect_decision(test, &d, "TS");
+}
+
 /* The peer never got UUID a. A fenced disk does not pass it on. */
 static void handshake_fenced_unused_test(struct kunit *test)
 {
@@ -397,6 +420,24 @@ static void handshake_last_disk_test(struct kunit *test)
 		h->last_disk = drbd_uuid_last_disk(env);
 		drbd_uuid_handshake(h, &r);
 		KUNIT_EXPECT_EQ_MSG(test, r.outcome, i ? GO : RETRY, "case %u", i);
+	}
+}
+
+/* A newer peer waits if it has bits (bit 0), or for the last disk (bit 1). */
+static void handshake_newer_peer_test(struct kunit *test)
+{
+	unsigned int i;
+
+	for (i = 0; i < 4; i++) {
+		const struct hs_row row = { "", "C=b", "C=a B=b", .unstable = true,
+					    .bits = { 0, i & 1 } };
+		struct drbd_handshake *h = make_handshake(test, &row);
+		struct drbd_handshake_result r;
+
+		h->c.connecting = true;
+		h->last_disk = i & 2;
+		drbd_uuid_handshake(h, &r);
+		KUNIT_EXPECT_EQ_MSG(test, r.outcome, i ? RETRY : GO, "case %u", i);
 	}
 }
 
@@ -731,6 +772,25 @@ static void handshake_now_crashed_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, r.reconnect);
 }
 
+/* Two UpToDate disks must not stay connected in any kind of split brain. */
+static void handshake_now_split_test(struct kunit *test)
+{
+	const struct hs_row rows[] = {
+		{ .self = XA, .disk = { UTD, UTD } },
+		{ .self = XD, .disk = { UTD, UTD } },
+	};
+	struct drbd_compare_now r;
+	int i;
+
+	for (i = 0; i < ARRAY_SIZE(rows); i++) {
+		struct drbd_handshake *h = make_handshake(test, &rows[i]);
+
+		h->c.connecting = false;
+		drbd_uuid_compare_now(h, DRBD_COMPARE_AFTER_UNSTABLE, &r);
+		KUNIT_EXPECT_TRUE_MSG(test, r.reconnect, "row %d", i);
+	}
+}
+
 /* The would-be target has no bits, but only because it has resynced the peer. */
 static void handshake_now_partial_test(struct kunit *test)
 {
@@ -936,8 +996,10 @@ static struct kunit_case handshake_cases[] = {
 	KUNIT_CASE(handshake_attach_unused_test),
 	KUNIT_CASE(handshake_attach_idle_primary_test),
 	KUNIT_CASE(handshake_revert_two_test),
+	KUNIT_CASE(handshake_revert_history_test),
 	KUNIT_CASE(handshake_fenced_unused_test),
 	KUNIT_CASE(handshake_last_disk_test),
+	KUNIT_CASE(handshake_newer_peer_test),
 	KUNIT_CASE(handshake_repl_test),
 	KUNIT_CASE(handshake_preference_test),
 	KUNIT_CASE(handshake_bitmap_test),
@@ -947,6 +1009,7 @@ static struct kunit_case handshake_cases[] = {
 	KUNIT_CASE(handshake_take_disk_test),
 	KUNIT_CASE(handshake_asked_test),
 	KUNIT_CASE(handshake_now_crashed_test),
+	KUNIT_CASE(handshake_now_split_test),
 	KUNIT_CASE(handshake_now_partial_test),
 	KUNIT_CASE(handshake_asked_crashed_test),
 	KUNIT_CASE(handshake_now_bitmap_test),

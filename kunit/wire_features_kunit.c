@@ -117,12 +117,15 @@ static void wire_features_restricted_test(struct kunit *test)
 	static const struct drbd_wire_offer new_only = { 118, 0x3ff, 124, 0, 1 };
 	static const struct drbd_wire_offer v84 = { 86, 0x00f, 101, 0, 0 };
 	static const struct drbd_wire_offer v9 = { 86, 0x3ff, 124, 1, 0 };
+	static const struct drbd_wire_offer v9_0_24 = { 86, 0x00f, 117, 1, 0 };
 	struct drbd_wire_agreement agreed;
 
 	KUNIT_EXPECT_EQ(test, drbd_wire_negotiate(&new_only, &v84, false, &agreed), NO_COMMON);
 	KUNIT_EXPECT_EQ(test, agreed.version, 0);
 	KUNIT_EXPECT_EQ(test, drbd_wire_negotiate(&new_only, &v9, false, &agreed), OK);
 	KUNIT_EXPECT_EQ(test, agreed.version, 124);
+	KUNIT_EXPECT_EQ(test, drbd_wire_negotiate(&v84, &v9_0_24, false, &agreed), OK);
+	KUNIT_EXPECT_EQ(test, agreed.version, 101);
 }
 
 static void wire_features_retry_test(struct kunit *test)
@@ -155,7 +158,7 @@ static void wire_features_version_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_wire_version_valid(row->version), row->valid);
 }
 
-/* Both ends reach the same result, except for DRBD_WIRE_PEER_9_TOO_OLD. */
+/* Both ends reach the same result. */
 static void wire_features_symmetry_test(struct kunit *test)
 {
 	struct drbd_wire_agreement here, there;
@@ -174,8 +177,6 @@ static void wire_features_symmetry_test(struct kunit *test)
 		a.version_max = a.version_min + prandom_u32_state(&rnd) % 20;
 		b.version_max = b.version_min + prandom_u32_state(&rnd) % 20;
 		verdict = drbd_wire_negotiate(&a, &b, false, &here);
-		if (verdict == GAP || drbd_wire_negotiate(&b, &a, false, &there) == GAP)
-			continue;
 		KUNIT_ASSERT_EQ(test, drbd_wire_negotiate(&b, &a, false, &there), verdict);
 		KUNIT_ASSERT_EQ(test, here.version, there.version);
 		KUNIT_ASSERT_EQ(test, here.features, there.features);

@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """Runs in a test machine: plays node 1 of resource r, or a user without privileges. See test_bad_neighbours."""
 
+import contextlib
 import errno
 import hashlib
 import hmac
@@ -341,6 +342,24 @@ def unread_dumps():
     assert "exists -" in sh("drbdsetup events2 --now")
     assert 100 < sum(map(refused, sockets)) < 190
     assert not refused(begin(0))
+
+
+def unread_events():
+    """A listener that does not read, and wants senders to fail for it, costs those in other namespaces no event."""
+    sol_netlink, add_membership, broadcast_error = 270, 1, 4
+    sock = netlink(NOBODY)
+    sock.bind((0, 0))
+    sock.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1)
+    sock.setsockopt(sol_netlink, broadcast_error, 1)
+    for group in range(1, 64):
+        with contextlib.suppress(OSError):
+            sock.setsockopt(sol_netlink, add_membership, group)
+    with subprocess.Popen(["unshare", "--net", "timeout", str(PATIENCE), "drbdsetup", "events2"],
+                          stdout=subprocess.PIPE, text=True) as listener:
+        assert "exists -\n" in listener.stdout
+        sh("for i in $(seq 20); do drbdsetup new-minor r $i $i || exit; done")
+        assert any(line.startswith("create device name:r volume:20 ") for line in listener.stdout)
+        listener.terminate()
 
 
 if __name__ == "__main__":

@@ -568,5 +568,9 @@ def test_disks_without_a_peer(cluster):
     assert node.sh("cat /proc/drbd").count("cs:StandAlone ro:Secondary/Unknown ds:Inconsistent/DUnknown") == 2
     node.sh(f"{SETUP} resume-io 0")
     assert fencing() == before == "resource"
+    # Adding the peer would wait for a `down` that hangs on the disk.
+    one.ask(do="connection-del", attrs={"context": {"resource-name": "r0", "peer-node-id": 1}})
+    node.sh(f"{SETUP} detach 0 --force")
+    assert not one.ask(dump="connection-get")["items"]
     one.ask(end=True)
     node.sh(f"{SETUP} down r0")

@@ -29,6 +29,7 @@ CASES = {
     "log_flood": "",
     "secret": SECRET,
     "unread_dumps": "",
+    "unread_events": "",
 }
 
 

@@ -73,7 +73,7 @@ class Driver:
         nests = {key.replace("_", "-"): value for key, value in nests.items()}
         reply = self.family.do(command, {"minor": minor, "ret-code": flags, **nests}, flags=nlflags)
         want = want if isinstance(want, int) else self.number("ret-code", want)
-        texts = [text["info-text"] for text in reply.get("cfg-reply", [])]
+        texts = [text for nest in reply.get("cfg-reply", []) for text in nest["info-text"]]
         same(f"{command}: ret-code ({', '.join(texts)})", reply["ret-code"], want)
         same(f"{command}: minor", reply["minor"], minor)
         if "cfg-context" in nests:
@@ -140,9 +140,9 @@ def main():
 
     # requests that can not succeed
     reply = drbd.do("primary", MINOR, want="err-minor-invalid")
-    same("text", reply["cfg-reply"], [{"info-text": "unknown minor"}])
+    same("text", reply["cfg-reply"], [{"info-text": ["unknown minor"]}])
     reply = drbd.do("resource-opts", want="err-res-not-known", **context)
-    same("text", reply["cfg-reply"], [{"info-text": "unknown resource"}])
+    same("text", reply["cfg-reply"], [{"info-text": ["unknown resource"]}])
     drbd.do("resource-opts", want="err-invalid-request")
     drbd.do("disconnect", want="err-invalid-request", cfg_context={k: bytes(16).hex(" ") for k in addresses})
     step("requests about unknown objects give ret-code and text")
@@ -295,7 +295,7 @@ def main():
     same("cli.py --do disconnect", reply["ret-code"], drbd.number("ret-code", "no-error"))
     reply = cli("--do", "get-status", "--json", json.dumps({"minor": 99}))
     same("cli.py --do get-status of no device", (reply["ret-code"], reply["cfg-reply"]),
-         (127, [{"info-text": "unknown minor"}]))
+         (127, [{"info-text": ["unknown minor"]}]))
     step("cli.py dumps, demotes, disconnects and shows errors")
     drbd.wait_event("connection-state", notification_header=drbd.happened("destroy"), cfg_context=addresses)
     same("connections", drbd.dump("get-connections"), [])

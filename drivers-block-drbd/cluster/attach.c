@@ -223,7 +223,10 @@ static void drbd_derive_v08_flags(struct drbd_resource *res, struct drbd_sb *sb)
 	/* The device must not grow beyond the size that the peer agreed to. */
 	peer->flags |= DRBD_MDF_NODE_EXISTS | DRBD_MDF_PEER_DEVICE_SEEN;
 
-	/* With fencing, the disk is only Consistent until the peer is known. */
+	/*
+	 * With fencing, the disk is only Consistent until the peer is known.
+	 * That takes a connection that was configured before the attach.
+	 */
 	guard(spinlock_irq)(&res->st.lock);
 	conn = xa_load(&res->connections, !res->node_id);
 	if (conn && conn->conf.fencing_policy != DRBD_FENCING_DONT_CARE)
@@ -393,9 +396,16 @@ static void drbd_attach_install_backing(struct drbd_attach_ctx *a)
 					dev->sb.flags & DRBD_MDF_WAS_UP_TO_DATE,
 					dev->sb.members, dev->res->node_id);
 	/*
-	 * The flag is also left on a disk that a running Primary has lost. So
-	 * ignore it if this device has had data since it was created (exposed),
-	 * or belongs to a Primary that waits for data or for a new UUID.
+	 * The flag says that the node has crashed, so that a peer that stayed
+	 * up becomes the source of the resync. But it is also left on a disk
+	 * that a running Primary has lost. So ignore it if this device has had
+	 * data since it was created (exposed).
+	 *
+	 * del-minor and new-minor reset that. So also ignore it on a Primary
+	 * that waits for data, or for a new UUID, as each device does that is
+	 * added to a Primary. That node is about to use this disk, and must not
+	 * be made a sync target for a crash. If there really was one, the
+	 * blocks are marked all the same, and are resynced from here.
 	 */
 	if (dev->sb.flags & DRBD_MDF_CRASHED_PRIMARY &&
 	    !(st->s.old.role == DRBD_ROLE_PRIMARY && st->s.old.susp_nod) &&

@@ -104,7 +104,7 @@ struct drbd_local_change {
 	int refused_by;		/* node id, or DRBD_NO_NODE */
 	unsigned int ms;	/* with @no_retry: backoff before a retry */
 
-	/* private to twopc.c */
+	/* private to twopc.c, but callers that retry pass in req.attempt */
 	struct drbd_twopc_request req;
 	enum drbd_rv rv;
 	bool again;

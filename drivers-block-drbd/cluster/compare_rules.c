@@ -5,9 +5,12 @@
  * Both nodes evaluate this independently, from their own UUIDs and the peer's,
  * and do not exchange the result. So that the results mirror each other, the
  * rules come in pairs, in a fixed order, and only use what both nodes know;
- * e.g. slots that are not sent must not be looked at. If each node has the
- * other's current UUID as a bitmap UUID, both want to be target, and neither
- * disk is overwritten.
+ * e.g. slots that are not sent must not be looked at.
+ *
+ * If each node has the other's current UUID as a bitmap UUID, each is the
+ * other's ancestor. That is not treated specially, as existing peers do not
+ * either: both become the target, and neither disk is overwritten. Two UpToDate
+ * disks then wait for each other's bitmap until they are disconnected.
  */
 
 #include <linux/minmax.h>
@@ -493,14 +496,25 @@ void drbd_uuid_compare(const struct drbd_uuid_compare_input *c,
  * Go back to generation @uuid. Clear the slots that hold it or one of the
  * later, abandoned generations: those that the peer does not know, and its
  * current one, which it may have got without confirming it. Otherwise we would
- * still seem to be newer.
+ * still seem to be newer. For the same reason, the latter leaves the history.
+ *
+ * This sets the exposed UUID back too. In an attach, the caller has to restore
+ * that, as the node may have shown newer data while it was diskless.
  */
 static void uuid_revert(struct drbd_uuids *ids,
 			const struct drbd_peer_uuids *view, u64 uuid)
 {
 	u64 unused = ids->current_uuid;
-	int n;
+	int n, kept = 0;
 
+	for (n = 0; n < DRBD_HISTORY_UUIDS; n++) {
+		u64 old = ids->history[n];
+
+		ids->history[n] = 0;
+		if (drbd_uuid_equal(old, uuid) ||
+		    !drbd_uuid_equal(old, view->current_uuid))
+			ids->history[kept++] = old;
+	}
 	for (n = 0; n < DRBD_NODES; n++) {
 		if (drbd_uuid_equal(ids->slots[n].uuid, uuid) ||
 		    drbd_uuid_equal(ids->slots[n].uuid, view->current_uuid) ||
@@ -553,10 +567,14 @@ void drbd_uuid_compare_fix(struct drbd_uuids *ids, struct drbd_peer_uuids *view,
  */
 
 /*
- * The end of a resync was missed, but no bits are set. A peer before protocol
- * 124 would repeat the resync anyway. The source retries instead. No @d->fix is
- * needed: without bits, the caller has already dropped the stale bitmap UUID.
- * A Primary refuses to become the target.
+ * The end of a resync was missed, but no bits are set. From protocol 124 on,
+ * the source just drops its stale bitmap UUID, and @c->missed is not set. An
+ * older target has seen that UUID and would wait for a bitmap, so the source
+ * retries, without the UUID; the caller has already dropped it.
+ *
+ * An older source runs the empty resync. That changes no data, but makes the
+ * target Inconsistent meanwhile, and a Primary that loses the source then is
+ * left without a good disk. So a Primary refuses, as existing peers do.
  */
 void drbd_uuid_missed_without_bits(const struct drbd_uuid_compare_input *c,
 				   enum drbd_node_role role,

@@ -29,8 +29,14 @@ struct drbd_uuid_compare_input {
 	bool resolve_conflicts;	/* tie-breaker, set on exactly one end */
 	bool connecting;
 	bool sent;				/* @comm is valid */
-	u64 self;				/* see drbd_uuid_to_send() */
-	u64 flags;				/* as they would be sent now */
+	/*
+	 * The UUID from drbd_uuid_to_send() and the flags, as they would be
+	 * sent now; a connect is retried if they differ from @comm. There is no
+	 * retry in an attach or with an 8.4 peer, so the caller then passes
+	 * those of @comm, by which the peer decides.
+	 */
+	u64 self;
+	u64 flags;
 	struct drbd_uuids_sent comm;		/* as last sent to the peer */
 	enum drbd_missed_end missed;		/* not for 8.4 peers */
 };

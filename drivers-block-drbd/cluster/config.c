@@ -309,7 +309,9 @@ void drbd_cpus_apply(struct drbd_resource *res, struct task_struct *task)
 		/* Warn once per resource, not per thread. */
 		if (text[0] && task == res->st.worker->task)
 			drbd_warn(res, "cpu-mask %s: no such CPU is online, ignored\n", text);
+		rcu_read_lock();
 		cpumask_copy(mask, housekeeping_cpumask(HK_TYPE_KTHREAD));
+		rcu_read_unlock();
 	}
 	set_cpus_allowed_ptr(task, mask);
 	free_cpumask_var(mask);

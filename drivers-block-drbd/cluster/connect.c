@@ -48,6 +48,11 @@ static int drbd_conn_start_handshake(struct drbd_connection *conn)
 
 	/* Later changes of the options follow in P_PROTOCOL_UPDATE. */
 	mutex_lock(&conn->res->conf);
+	/* new-peer is only refused once the connection to an 8.4 peer is up. */
+	if (drbd_conn_is_84(conn) && conn->res->st.s.nconn > 1) {
+		mutex_unlock(&conn->res->conf);
+		return -EAGAIN;
+	}
 	drbd_outgoing_up(conn);
 	drbd_incoming_up(conn);
 	/*

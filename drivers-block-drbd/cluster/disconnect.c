@@ -10,6 +10,7 @@
 #include <linux/sched/signal.h>
 
 #include "../net/net.h"
+#include "../state/log.h"
 #include "cluster.h"
 
 /*
@@ -157,7 +158,8 @@ static u64 drbd_dependent_primaries(struct drbd_resource *res)
 }
 
 /* Reconnect the peers in @left, and wait for those in @connected. */
-static void drbd_down_undo_disconnects(struct drbd_resource *res, u64 left,
+static void drbd_down_undo_disconnects(struct drbd_cmd *cmd,
+				       struct drbd_resource *res, u64 left,
 				       u64 connected)
 {
 	struct drbd_connection *conn;
@@ -168,7 +170,12 @@ static void drbd_down_undo_disconnects(struct drbd_resource *res, u64 left,
 		timeout = READ_ONCE(conn->conf.timeout) * HZ / 10;
 		if (!(left & drbd_node_mask(conn->node_id)))
 			continue;
-		/* The receiver may still be cleaning up. */
+		/*
+		 * The receiver may still be cleaning up, or run a helper. After
+		 * a signal, only wait for a limited time.
+		 */
+		wait_event_interruptible(res->st.wait,
+					 drbd_conn_cstate(conn) == DRBD_C_STANDALONE);
 		wait_event_timeout(res->st.wait,
 				   drbd_conn_cstate(conn) == DRBD_C_STANDALONE,
 				   timeout);
@@ -178,7 +185,11 @@ static void drbd_down_undo_disconnects(struct drbd_resource *res, u64 left,
 		drbd_state_set_cstate(&res->st.s,
 				      drbd_states_conn(&res->st, conn->node_id),
 				      DRBD_C_UNCONNECTED);
-		drbd_change_end(&chg);
+		if (drbd_change_end(&chg) < DRBD_SS_SUCCESS) {
+			drbd_warn(conn, "stays disconnected after a failed down\n");
+			drbd_cmd_text(cmd, "node %d stays disconnected",
+				      conn->node_id);
+		}
 	}
 	drbd_for_each_connection(res, conn) {
 		timeout = READ_ONCE(conn->conf.connect_int) * HZ;
@@ -215,7 +226,7 @@ int drbd_down_disconnect_all(struct drbd_cmd *cmd, struct drbd_resource *res)
 			rv = drbd_conn_disconnect(conn, false, "down", cmd);
 			if (rv != DRBD_NO_ERROR) {
 				drbd_connection_put(conn);
-				drbd_down_undo_disconnects(res, left,
+				drbd_down_undo_disconnects(cmd, res, left,
 							   connected);
 				return rv;
 			}

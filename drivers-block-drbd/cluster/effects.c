@@ -431,8 +431,11 @@ static bool drbd_attach_has_failed(struct drbd_peer_device *pd,
 /*
  * Returns true if our bits for the peer are no reason to claim newer data,
  * because they come from a resync that has just ended. They are a reason if its
- * source was a crashed Primary, whose last writes they mark, or if the peer's
- * protocol is too old for a recheck.
+ * source was a crashed Primary, whose last writes they mark.
+ *
+ * Before protocol 120, what a recheck finds cannot be resynced once a node has
+ * been promoted. So do not wait for it after the first resync that may have
+ * brought such writes. Further ones mostly bring the same data again.
  */
 static bool drbd_leave_bits_to_recheck(struct drbd_peer_device *pd,
 				       const struct drbd_state_vector *snap)
@@ -451,8 +454,8 @@ static bool drbd_leave_bits_to_recheck(struct drbd_peer_device *pd,
 			return false;
 	}
 	/* If it was stable before, then a resync has just ended. */
-	return pd->conn->link.version >= 120 &&
-	       drbd_state_device_stable(snap, d, DRBD_OLD);
+	return drbd_state_device_stable(snap, d, DRBD_OLD) &&
+	       (pd->conn->link.version >= 120 || dev->relays > 1);
 }
 
 /*

@@ -371,6 +371,7 @@ void drbd_handshake_abort(struct drbd_connection *conn)
 /*
  * Readers keep this node from connecting while there is a Primary. If they wait
  * for quorum or for data, which takes that connection, they would never close.
+ * After suspend-io, though, it is for the admin to end the wait.
  */
 static void drbd_connect_blocked_by_readers(struct drbd_resource *res)
 {
@@ -638,6 +639,7 @@ void drbd_handshake_compare(struct drbd_peer_device *pd, bool attach,
 	}
 	drbd_uuid_handshake(h, r);
 	if (r->outcome == DRBD_OUTCOME_DEMOTE) {
+		/* A split brain; the flags that a demotion changes are moot. */
 		notices = r->notices;
 		spin_unlock_irq(&dev->res->st.lock);
 		demoted = h->dry_run ||
@@ -686,10 +688,7 @@ bool drbd_handshake_refuses_attach(struct drbd_peer_device *pd)
 	return r.outcome == DRBD_OUTCOME_DISCONNECT;
 }
 
-/*
- * Resync strategy by the UUIDs alone. The peer's UUIDs must be valid; @h is
- * scratch space.
- */
+/* Strategy by the UUIDs alone, which must be valid; @h is scratch space. */
 enum drbd_strategy drbd_handshake_strategy(struct drbd_peer_device *pd,
 					   struct drbd_handshake *h)
 {
@@ -703,8 +702,8 @@ enum drbd_strategy drbd_handshake_strategy(struct drbd_peer_device *pd,
 }
 
 /*
- * Diskless: revert the exposed UUID to the peer's current UUID if no write has
- * completed since we rotated it, and no disk has it. Returns true if reverted.
+ * Diskless: if no write has completed with the exposed UUID and no disk has it,
+ * revert to this peer's UUID, or another's newer one. Returns true if reverted.
  */
 bool drbd_exposed_revert(struct drbd_peer_device *pd, struct drbd_uuid_env *env)
 {
@@ -1051,10 +1050,7 @@ static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 	return 0;
 }
 
-/*
- * Derive the replication state from a P_STATE received while Connected. If the
- * UUIDs are compared, @neg is set to the result for a Negotiating local disk.
- */
+/* Derive the replication state from a P_STATE received while Connected. */
 static enum drbd_repl
 drbd_repl_from_peer_state(struct drbd_peer_device *pd, enum drbd_disk disk,
 			  enum drbd_repl repl,
@@ -1066,6 +1062,7 @@ drbd_repl_from_peer_state(struct drbd_peer_device *pd, enum drbd_disk disk,
 	bool attach = established && reported == DRBD_D_NEGOTIATING;
 	bool starting = established && (state->conn == DRBD_R_STARTING_SYNC_S ||
 					state->conn == DRBD_R_STARTING_SYNC_T);
+	/* DRBD 9.3 compares in this case, so such a peer may count on it. */
 	bool crashed = established && state->conn == DRBD_R_WF_BITMAP_T &&
 		       pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY;
 	struct drbd_handshake_result r;
@@ -1092,11 +1089,14 @@ drbd_repl_from_peer_state(struct drbd_peer_device *pd, enum drbd_disk disk,
 	    r.bitmap.op == DRBD_BITMAP_KEEP)
 		return repl;
 	drbd_bm_apply_handshake(pd, &r);
-	*neg = r.repl;
+	*neg = r.repl;	/* the result for a Negotiating local disk */
 	return r.repl;
 }
 
-/* The peer's disk state, corrected if it predates a resync's start or end. */
+/*
+ * The peer's disk state, corrected if it predates a resync's start or end. A
+ * target still reports a good disk while it prepares, though we may have begun.
+ */
 static enum drbd_disk
 drbd_effective_peer_disk(const struct drbd_peer_device *pd, int d, int c,
 			 const struct drbd_wire_state *state, u8 before)
@@ -1257,7 +1257,7 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 		drbd_resync_start_direct(pd, true, 0);
 		spin_unlock_irq(&st->lock);
 	}
-	/* Make the peer compare too. */
+	/* After a forced promotion, the peer has consider_resync set too. */
 	if ((repl == DRBD_R_WF_BITMAP_S || repl == DRBD_R_WF_BITMAP_T) &&
 	    before != repl && rv != DRBD_SS_NOTHING_TO_DO &&
 	    own != DRBD_D_NEGOTIATING && state->disk != DRBD_D_NEGOTIATING &&
@@ -1382,9 +1382,9 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 	h->peer_role = st->s.conn[c].old.peer_role;
 	drbd_uuid_compare_now(h, kind, &r);
 	/*
-	 * In a split brain, the peer would wait for our bitmap or repeat its
-	 * request forever. Reconnect, so that the handshake reports it. Near a
-	 * Primary it would only retry; there, do so only if the peer waits.
+	 * In a split brain, the peer would wait or ask forever. Reconnect, so
+	 * that the handshake reports it. Next to a Primary, the handshake would
+	 * only be retried, so reconnect only if the peer waits for our bitmap.
 	 */
 	if (kind == DRBD_COMPARE_REQUESTED &&
 	    (pd->last_conn == DRBD_R_WF_BITMAP_T ||
@@ -1394,14 +1394,14 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 	    !drbd_strategy_determined(r.d.strategy))
 		r.reconnect = true;
 	/*
-	 * Leave the bitmap of a running resync alone: the peer is only told
-	 * about writes that newly set a bit.
+	 * Leave the bitmap alone in a resync, as the peer is only told of newly
+	 * set bits, and while the peer's is coming in, which will start one.
 	 */
-	if (sp->old.repl != DRBD_R_ESTABLISHED) {
-		if (drbd_resync_must_repeat(sp->old.repl, r.repl))
-			pd->resync.again = r.repl;
+	if (sp->old.repl != DRBD_R_ESTABLISHED &&
+	    drbd_resync_must_repeat(sp->old.repl, r.repl))
+		pd->resync.again = r.repl;
+	if (sp->old.repl != DRBD_R_ESTABLISHED || READ_ONCE(pd->resync.rx_open))
 		r.repl = DRBD_R_OFF;
-	}
 	considered = pd->consider_resync && r.repl != DRBD_R_OFF;
 	pd->consider_resync &= !considered;	/* compare only once */
 	if (r.d.fix)

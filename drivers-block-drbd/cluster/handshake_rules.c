@@ -2,11 +2,10 @@
 /*
  * From the UUIDs of two nodes to a resync decision
  *
- * The order of the steps matters. Disk states override IF_BOTH_FAILED,
- * split-brain policies resolve what the UUIDs leave open, discard-my-data
- * overrides both, and protecting a Primary's data comes last. The direction of
- * a resync follows from what both nodes know, so that their results mirror each
- * other. What only one of them knows may make it retry or refuse.
+ * The order of the steps matters; see handshake_decide(). The direction of a
+ * resync follows from what both nodes know, so that their results mirror each
+ * other. What only one of them knows may make it retry or refuse, or leave a
+ * split brain to discard-my-data.
  */
 
 #include <linux/bitfield.h>
@@ -71,8 +70,8 @@ static bool disk_matches_generation(const struct drbd_handshake *h)
 }
 
 /*
- * Determine how to prepare the bitmap. The caller does it while no writes are
- * in flight, and repeats the handshake if it fails.
+ * Determine how to prepare the bitmap. The caller does that without suspending
+ * I/O, and only stores the new bitmap UUID once the bits are on disk.
  *
  * A sync target compares with its source's UUID. If it also becomes target of
  * this peer, it additionally lacks what the other source has not delivered yet,
@@ -189,14 +188,17 @@ static bool resolve_split_brain(const struct drbd_handshake *h,
 	bool peer_discard = h->c.view->flags & DRBD_UUID_FLAG_DISCARD_MY_DATA;
 	bool ambiguous = r->d.strategy == DRBD_SPLIT_BRAIN_DISCONNECT;
 	enum drbd_strategy user = drbd_user_strategy(discard, peer_discard);
+	enum drbd_disk source = discard ? h->peer_disk : h->disk;
 
 	r->notices |= DRBD_HS_INITIAL_SPLIT_BRAIN;
 	if ((!ambiguous || h->sb.always) && !apply_split_brain_policies(h, r)) {
 		r->outcome = DRBD_OUTCOME_DEMOTE;
 		return false;
 	}
+	/* An Inconsistent source would leave no usable disk. */
 	if (r->d.strategy == DRBD_SPLIT_BRAIN_DISCONNECT &&
-	    user != DRBD_NO_SYNC)
+	    user != DRBD_NO_SYNC &&
+	    (source != DRBD_D_INCONSISTENT || h->disk == h->peer_disk))
 		r->d.strategy = ambiguous ? drbd_strategy_to_full_sync(user) :
 					    user;
 	if (r->d.strategy == DRBD_SPLIT_BRAIN_DISCONNECT)
@@ -289,8 +291,8 @@ static void apply_rr_conflict(const struct drbd_handshake *h,
 
 /*
  * A sync target reports its source's current UUID but its own old history, so
- * an attaching disk may match neither. A mismatch also proves nothing if our
- * current UUID has changed since we sent it (@h->c.self).
+ * an attaching disk may match neither. Nor does a mismatch count if our current
+ * UUID is no longer the one sent, which is what @h->c.self is in an attach.
  */
 static bool attach_is_inconclusive(const struct drbd_handshake *h,
 				   enum drbd_strategy strategy)
@@ -319,10 +321,10 @@ static bool would_lose_last_disk(const struct drbd_handshake *h,
 }
 
 /*
- * The peer has writes that our Primary lacks. Connecting would outdate it, and
- * they would be lost without notice. Wait until that Primary is demoted, or
- * makes it a split brain. Likewise if the peer is Outdated or attaches: a
- * resync from it would take the good data away from the Primary.
+ * Connecting would outdate a peer of a newer generation. Wait until our Primary
+ * is demoted or makes it a split brain, if the peer has writes that would be
+ * lost, or if the resync would take the good data away from the Primary: the
+ * peer is Outdated or attaches, or ours is the last UpToDate disk.
  */
 static bool would_outdate_newer_data(const struct drbd_handshake *h,
 				     enum drbd_strategy strategy)
@@ -331,7 +333,8 @@ static bool would_outdate_newer_data(const struct drbd_handshake *h,
 	       h->disk == DRBD_D_UP_TO_DATE &&
 	       h->peer_role != DRBD_ROLE_PRIMARY &&
 	       (h->attach || h->peer_disk == DRBD_D_OUTDATED ||
-		(h->peer_disk == DRBD_D_UP_TO_DATE && h->c.view->dirty_bits &&
+		(h->peer_disk == DRBD_D_UP_TO_DATE &&
+		 (h->c.view->dirty_bits || h->last_disk) &&
 		 h->c.view->flags & DRBD_UUID_FLAG_STABLE)) &&
 	       drbd_strategy_is_target(strategy) &&
 	       !drbd_uuid_equal(h->c.self, h->c.view->current_uuid);
@@ -396,7 +399,10 @@ static bool primary_would_switch_data(const struct drbd_handshake *h,
 				      enum drbd_strategy strategy)
 {
 	const struct drbd_uuids *ids = h->c.ids;
-	/* Is it known what was read? An Inconsistent disk may lag behind it. */
+	/*
+	 * If we expose just the UUID of our Inconsistent disk and have lost our
+	 * sync source, a successor may be the very data that we read from it.
+	 */
 	bool known = h->other_source != DRBD_NO_NODE ||
 		     !drbd_uuid_equal(ids->exposed, ids->current_uuid);
 	bool newer = known && !h->two_primaries &&
@@ -600,8 +606,7 @@ static void handshake_decide_84(const struct drbd_handshake *h,
 /*
  * Decide how to connect two disks, in a handshake or on attach. The result only
  * takes effect when the transaction commits, except that @r->d.fix must be
- * applied whatever the outcome.
- * The same goes for @r->outdate.
+ * applied whatever the outcome. The same goes for @r->outdate.
  */
 void drbd_uuid_handshake(const struct drbd_handshake *h,
 			 struct drbd_handshake_result *r)
@@ -670,10 +675,11 @@ static bool resolve_after_unstable(const struct drbd_handshake *h,
 	bool quorum = h->sb.quorum;
 	u64 loser = 0, bits = 0;
 
+	if (h->disk == DRBD_D_UP_TO_DATE && h->peer_disk == h->disk)
+		return d->strategy != DRBD_SPLIT_BRAIN &&
+		       d->strategy != DRBD_SPLIT_BRAIN_DISCONNECT;
 	if (d->strategy != DRBD_SPLIT_BRAIN)
 		return true;
-	if (h->disk == DRBD_D_UP_TO_DATE && h->peer_disk == h->disk)
-		return false;
 	if (h->peer_disk == DRBD_D_UP_TO_DATE) {
 		d->strategy = DRBD_TARGET_USE_BITMAP;
 		loser = h->c.flags;
@@ -691,10 +697,7 @@ static bool resolve_after_unstable(const struct drbd_handshake *h,
 	return quorum || !(bits || loser & DRBD_UUID_FLAG_CRASHED_PRIMARY);
 }
 
-/*
- * In a comparison by disk states, one node lacks good data. That outweighs the
- * crashed-Primary flag, on which the nodes may no longer agree.
- */
+/* Disk states outweigh this flag, on which the nodes may no longer agree. */
 static void weaken_crashed_primary_rule(enum drbd_disk own, enum drbd_disk peer,
 					struct drbd_uuid_decision *d)
 {
@@ -705,10 +708,7 @@ static void weaken_crashed_primary_rule(enum drbd_disk own, enum drbd_disk peer,
 		      DRBD_SOURCE_IF_BOTH_FAILED : DRBD_TARGET_IF_BOTH_FAILED;
 }
 
-/*
- * A Primary would refuse to lose its data, and rr-conflict only applies while
- * connecting.
- */
+/* A Primary would refuse; rr-conflict only applies while connecting. */
 static bool primary_would_be_target(const struct drbd_handshake *h,
 				    enum drbd_strategy strategy)
 {
@@ -727,8 +727,8 @@ static bool primary_would_be_target(const struct drbd_handshake *h,
  * finish at the same time would otherwise choose opposite directions.
  *
  * A peer that requests a resync has taken this disk for UpToDate, and is a sync
- * target by now. So unless the peer is UpToDate, this node becomes its source
- * anyway, and pauses until its own disk is good again.
+ * target by now. So unless the peer is UpToDate, this disk counts as UpToDate
+ * where disk states decide. As the source, it pauses until it is good again.
  */
 void drbd_uuid_compare_now(const struct drbd_handshake *h,
 			   enum drbd_compare_kind kind,
@@ -972,7 +972,7 @@ bool drbd_uuid_rotation_crossed(const struct drbd_uuids *ids,
  * Two Primaries have lost each other, and either @from or this disk has missed
  * the generation of one. The new UUID of @from, which replaces @last, is no
  * successor of ours then. Adopting it would let a resync undo completed writes.
- * So would ignoring it, as @from goes on writing here if its disk is outdated.
+ * Ignoring it is no better: @from would go on writing here under that UUID.
  */
 static bool uuid_rotation_forks(const struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, int from,
@@ -1046,10 +1046,10 @@ uuids_received_diskless(const struct drbd_uuids *ids,
 }
 
 /*
- * The comparison after an unstable period ignores disk states. With equal UUIDs
- * and a crashed-Primary or lost-quorum flag, the worse disk could become the
- * source. Answer so that both nodes compare disk states instead. @crashed: our
- * reply would carry one of these flags.
+ * With equal UUIDs, the comparison after an unstable period goes by the flags
+ * in @claims, so the worse disk could become the source. Have both compare disk
+ * states instead: always if only ours is UpToDate, and if ours is the worse one
+ * and either node has such a flag. @crashed: our reply would carry one.
  */
 static bool worse_disk_could_win(const struct drbd_uuids *ids,
 				 const struct drbd_uuid_env *env,
@@ -1069,9 +1069,10 @@ static bool worse_disk_could_win(const struct drbd_uuids *ids,
 
 /*
  * An unstable node normally leaves the comparison until it is stable. It need
- * not wait if its only Primary neighbor asks, which happens when that one was
- * resynced and abandoned another source of the same generation. But a disk must
- * not become UpToDate that way: there may be another Primary beyond.
+ * not wait if its only Primary neighbor asks. That one does so after a resync
+ * from a third node has replaced its paused resync from us; bits left between
+ * us would stay until its demotion. But a disk must not become UpToDate that
+ * way: there may be another Primary beyond.
  */
 static bool may_compare_uuids(const struct drbd_uuid_env *env, int from)
 {
@@ -1240,10 +1241,10 @@ void drbd_uuid_received_new_current(struct drbd_uuids *ids,
 }
 
 /*
- * Handle P_CURRENT_UUID from @from, a peer without a good disk; returns
- * DRBD_RECV_* actions. Updates its view, which must exist, and adds the sender
- * to @weak. A disk cannot stay UpToDate if the peer has exposed newer data. The
- * role of the peer is unknown during the handshake.
+ * Handle P_CURRENT_UUID from @from; returns DRBD_RECV_* actions. A peer without
+ * a good disk sends its exposed UUID, and any peer that has lost a Primary that
+ * of its disk. Updates its view, which must exist, and adds the sender to
+ * @weak. The role of the peer is unknown during the handshake.
  */
 unsigned int drbd_uuid_received_current(struct drbd_uuids *ids,
 					struct drbd_uuid_env *env, int from,
@@ -1253,9 +1254,9 @@ unsigned int drbd_uuid_received_current(struct drbd_uuids *ids,
 	u64 last = peer->uuids->current_uuid;
 	bool unknown = drbd_uuid_is_behind(ids, uuid);
 	/*
-	 * A peer with a disk need not have created @uuid, if it had it before
-	 * or is not weak. It may have adopted it from another Primary, whose
-	 * writes we missed.
+	 * If a peer with a disk had @uuid before or is not weak, it only has it
+	 * from the Primary that it has lost. We lack those writes, so we keep
+	 * our UUID; uuid_rotation_forks() notices that at the next rotation.
 	 */
 	bool adopted = peer->disk >= DRBD_D_INCONSISTENT &&
 		       !drbd_uuid_equal(last, ids->current_uuid) &&
@@ -1325,9 +1326,8 @@ bool drbd_uuid_outdated_by(const struct drbd_uuids *ids,
  * @moved_on: drbd_uuid_received_current() returned DRBD_RECV_OUTDATE_CONNECT.
  * @role is the peer's, and @told_disk the disk state that we sent to it.
  *
- * @moved_on is false after a restart of either node. But the peer refuses an
- * UpToDate disk that is unrelated to its exposed UUID, so an unknown UUID is a
- * newer one, if any disk has it. The weak nodes show whether the peer is
+ * @moved_on is false after a restart of either node. An unknown UUID then only
+ * counts as newer if a disk has it. The weak nodes show whether the peer is
  * connected to such a disk. A Primary that is not may have written nothing with
  * its UUID: follow_diskless_primary() only makes this disk Consistent then.
  */

@@ -57,7 +57,7 @@ enum drbd_compare_kind {
 	DRBD_COMPARE_AFTER_UNSTABLE,	/* one of them became stable */
 	/* we ask for a resync, with DRBD_UUID_FLAG_DISKLESS_PRIMARY */
 	DRBD_COMPARE_DISKLESS_PRIMARY,
-	DRBD_COMPARE_REQUESTED,		/* the peer asks, or offers one */
+	DRBD_COMPARE_REQUESTED,		/* the peer has sent that flag */
 };
 
 /* Result of a comparison between connected nodes */

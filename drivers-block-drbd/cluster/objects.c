@@ -55,6 +55,7 @@ struct drbd_resource *drbd_resource_create(const char *name,
 	drbd_compat84_init_opts(&res->opts);
 	res->node_id = res->opts.node_id;
 	mutex_init(&res->v1);
+	mutex_init(&res->freeze);
 	mutex_init(&res->admin);
 	mutex_init(&res->conf);
 	mutex_init(&res->open);
@@ -87,8 +88,8 @@ struct drbd_resource *drbd_resource_create(const char *name,
 
 /*
  * @res must be marked unlinked and have no devices or connections. Drops the
- * list's reference and the module reference.
- * Module exit waits for the remaining users, including the caller.
+ * list's reference and the module reference, so the caller must keep the module
+ * loaded by other means.
  */
 void drbd_resource_unlink(struct drbd_resource *res)
 {

@@ -226,6 +226,8 @@ static void drbd_sizes_to_send(struct drbd_peer_device *pd, u64 own_max,
 	struct drbd_size_local here;
 	bool established;
 
+	lockdep_assert_held(&pd->state_mutex);
+
 	guard(spinlock_irq)(&pd->dev->res->st.lock);
 	established = drbd_pd_repl(pd) >= DRBD_R_ESTABLISHED;
 	drbd_sizes_sample_local(pd, own_max, &here);
@@ -262,6 +264,8 @@ int drbd_send_sizes(struct drbd_peer_device *pd, unsigned int flags)
 	struct drbd_wire_sizes *sizes = &body.sizes;
 	u64 own_max = 0;
 
+	/* Older sizes must not follow newer ones. */
+	guard(mutex)(&pd->state_mutex);
 	sizes->max_bio_size = drbd_volume_max_bio(dev, pd->conn->link.version);
 	sizes->dds_flags = flags;
 	if (drbd_get_ldev(dev)) {
@@ -279,11 +283,7 @@ int drbd_send_sizes(struct drbd_peer_device *pd, unsigned int flags)
 		drbd_sizes_put_limits(sizes, &dev->disk->queue->limits);
 	}
 	drbd_sizes_to_send(pd, own_max, sizes);
-	if (!drbd_conn_is_84(pd->conn))
-		return drbd_send_packet(pd->conn, DRBD_P_SIZES, dev->volume,
-					&body, NULL, 0);
 	/* An 8.4 peer picks the source of a new area by the role it knows. */
-	guard(mutex)(&pd->state_mutex);
 	WRITE_ONCE(pd->sizes_primary, pd->told_primary);
 	return drbd_send_packet(pd->conn, DRBD_P_SIZES, dev->volume, &body,
 				NULL, 0);
@@ -678,7 +678,6 @@ int drbd_got_sizes(struct drbd_peer_device *pd,
 		   const struct drbd_wire_sizes *sizes)
 {
 	struct drbd_resource *res = pd->dev->res;
-	unsigned int ms = 100 * READ_ONCE(res->opts.twopc_timeout);
 	int err = drbd_volume_check_limits(pd, sizes);
 	bool asked, crossed;
 
@@ -694,11 +693,6 @@ int drbd_got_sizes(struct drbd_peer_device *pd,
 	pd->sizes_valid = true;
 	spin_unlock_irq(&res->st.lock);
 	drbd_update_limits(pd->dev);
-	/* The peer may have committed the connect before we have. */
-	if (pd->hs_state && drbd_conn_cstate(pd->conn) == DRBD_C_CONNECTING)
-		wait_event_timeout(res->cluster.wait,
-				   !drbd_twopc_in_progress(res),
-				   msecs_to_jiffies(ms));
 	if (drbd_peer_repl(pd) == DRBD_R_OFF)
 		return 0;
 	/*

@@ -9,8 +9,9 @@
  * can force it.
  *
  * A request is therefore a sequence of attempts. Their number is bounded,
- * because two of the recovery steps could alternate forever. Attempts that meet
- * a transient state do not count; they wait for the next state change.
+ * because a forced promotion could set DRBD_ROLE_LOCAL_UP_TO_DATE and take it
+ * back after a peer's refusal forever. Attempts that meet a transient state do
+ * not count; they wait for the next state change.
  */
 
 #include <linux/errno.h>

@@ -270,7 +270,7 @@ static enum drbd_rv drbd_twopc_check_remote(struct drbd_resource *res,
 	return rv == DRBD_SS_NOTHING_TO_DO ? DRBD_SS_SUCCESS : rv;
 }
 
-/* An empty transaction has found no Primary that is out of our reach. */
+/* Empty transaction: we are Primary, or no Primary is out of reach. */
 static void drbd_confirm_consistent_disks(struct drbd_resource *res)
 {
 	struct drbd_states *st = &res->st;
@@ -457,8 +457,9 @@ drbd_twopc_commit_local(struct drbd_resource *res,
 	if (apply->recalc || drbd_twopc_is_empty(msg))
 		flags |= DRBD_CHG_FORCE_RECALC;
 	/*
-	 * Once we have agreed we cannot refuse: the others commit anyway. An
-	 * empty transaction only finds facts, such as the loss of quorum.
+	 * Once we have agreed we cannot refuse: the others commit anyway. Nor
+	 * can the initiator of a connect, whose COMMIT has connected the peer.
+	 * An empty transaction only finds facts, such as the loss of quorum.
 	 */
 	if (!apply->initiator || drbd_twopc_is_connect(msg) ||
 	    drbd_twopc_is_empty(msg))

@@ -161,10 +161,10 @@ bool drbd_twopc_connects(const struct drbd_twopc *tp, int peer)
  * Until all votes are in, a lost neighbor also fails the attempt, even one that
  * had agreed, as it could not be told the outcome.
  *
- * Handshake packets carry no tid. So a connect that has to be retried first
- * waits, in DRBD_TWOPC_DRAINING, for the rest of the target's packets, or the
- * next attempt could take them for its own. But a busy target sends none, and
- * meanwhile no other transaction can run. With no_retry, the first attempts
+ * Handshake packets carry no tid. So a connect that fails before twopc-timeout
+ * first waits, in DRBD_TWOPC_DRAINING, for the rest of the target's packets, or
+ * the next attempt could take them for its own. But a busy target sends none,
+ * and meanwhile no other transaction can run. With no_retry, the first attempts
  * thus wait only briefly, and if the packets have not come, DRBD_TWOPC_DONE
  * tells the caller to delay the next one by ping-timeout.
  */
@@ -280,6 +280,8 @@ static enum drbd_rv twopc_final_check(struct drbd_twopc *tp,
 		.configured = env->configured,
 		.two_primaries = env->two_primaries,
 		.up_to_date = env->up_to_date,
+		.far = tp->reply.primary_nodes & ~tp->reply.incapable & ~me &
+		       ~twopc_neighbors(tp, env, tp->msg.target),
 	};
 	enum drbd_rv rv = DRBD_SS_SUCCESS;
 
@@ -289,7 +291,7 @@ static enum drbd_rv twopc_final_check(struct drbd_twopc *tp,
 	 * The votes may have counted on a disk that has failed since. Ask
 	 * again, or the COMMIT could outdate the last good one. Nor commit if
 	 * the target was lost since its vote: with the connection already gone,
-	 * applying the disconnect would not outdate our disk.
+	 * the caller would not apply a disk=Outdated that the request has.
 	 */
 	if (drbd_twopc_is_disconnect(&tp->msg) &&
 	    (env->good_disks < tp->good_disks ||
@@ -362,7 +364,8 @@ static void twopc_initiator_apply(struct drbd_twopc *tp,
 	}
 	/*
 	 * The far nodes outdate themselves when they get the COMMIT. Do not
-	 * rely on that if a neighbor that should forward it was lost.
+	 * rely on that if a neighbor that should forward it was lost. A link
+	 * that fails farther away after the vote goes unnoticed.
 	 */
 	if (drbd_twopc_role_value(msg) == DRBD_ROLE_PRIMARY &&
 	    !(tp->neighbors & ~near))
@@ -867,9 +870,8 @@ static void twopc_init_reply(struct drbd_twopc *tp,
 
 	/*
 	 * As in DRBD 9.3, every participant replies as if it were the target of
-	 * a connect or disconnect. This is inexact: a Primary that is not a
-	 * neighbor of the initiator of a connect does not report it as weak, so
-	 * drbd_twopc_check_primaries() may take it for a server.
+	 * a connect or disconnect. So no Primary reports the initiator of a
+	 * connect as weak; drbd_twopc_check_primaries() allows for that.
 	 */
 	reply->reachable_nodes =
 		twopc_neighbors(tp, env, tp->msg.initiator) | me;
@@ -901,7 +903,8 @@ static void twopc_forward_prepare(struct drbd_twopc *tp,
  * transaction commits. If we have just lost quorum, our YES on the control
  * stream could overtake the P_STATE that says so. The state worker sends that
  * packet (effects_pending) and then schedules our own empty transaction
- * (empty_pending), which follows it on the data stream. Wait for both.
+ * (empty_pending), which follows it on the data stream. Wait for both. A peer
+ * that is lost after we have forwarded the PREPARE has to vote all the same.
  */
 static bool twopc_vote_too_early(const struct drbd_twopc_env *env,
 				 const struct drbd_twopc_msg *msg)
@@ -1186,8 +1189,8 @@ static void twopc_prepare_apply(const struct drbd_twopc *tp,
 	 * it is the initiator. If our own empty transaction is due, we may have
 	 * just lost that Primary, and it may have counted on our disk when it
 	 * voted; that transaction will ask it again. And if we are Primary too,
-	 * both run such a transaction, and the first to commit wins. But none
-	 * follows a connect, so there each of the two outdates itself.
+	 * each runs one that outdates the other, unless the first has left the
+	 * second without data. None follows a connect, so that outdates both.
 	 */
 	primaries = twopc_far_primaries(end, near | drbd_node_mask(tp->me));
 	apply->far_primary = primaries;

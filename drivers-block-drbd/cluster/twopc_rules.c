@@ -104,7 +104,8 @@ enum drbd_rv drbd_twopc_check_primaries(const struct drbd_twopc_primaries *p)
 		return DRBD_SS_TWO_PRIMARIES;
 	if (!(p->primary_nodes & p->weak_nodes))
 		return DRBD_SS_SUCCESS;
-	if (!servers)
+	/* The weak nodes never include the initiator of a connect. */
+	if (!servers || (p->far && servers == drbd_node_mask(p->me)))
 		return DRBD_SS_WEAKLY_CONNECTED;
 	if ((p->primary_nodes & drbd_node_mask(p->me) && p->have_disk) ||
 	    p->primary_nodes & p->up_to_date)
@@ -171,7 +172,10 @@ drbd_twopc_after_connect(const struct drbd_twopc_connect_try *attempt)
 		return next;
 	case DRBD_SS_CW_FAILED_BY_PEER:
 	case DRBD_SS_TWO_PRIMARIES:
-		/* With force-secondary, the other Primary may yet step down. */
+		/*
+		 * With force-secondary, the other Primary may yet step down.
+		 * We only know our own option, and assume that it has the same.
+		 */
 		if (!attempt->retry_connect &&
 		    !(attempt->force_secondary &&
 		      (attempt->primary ||

@@ -75,6 +75,7 @@ struct drbd_twopc_primaries {
 	u64 configured;		/* peers with a connection object */
 	u64 two_primaries;	/* peers with allow-two-primaries */
 	u64 up_to_date;		/* peers with an UpToDate disk */
+	u64 far;	/* Primaries with data that are not our neighbors */
 };
 
 enum drbd_twopc_connect_step {

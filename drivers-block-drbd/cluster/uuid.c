@@ -129,7 +129,8 @@ static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 	drbd_md_sync(dev);
 	/*
 	 * Two Primaries rotate at the same time, and may have filled both data
-	 * streams. Their receivers would wait for each other to answer.
+	 * streams. If the backlogs are full too, or memory is short, their
+	 * receivers would wait for each other to answer.
 	 */
 	if (env.role == DRBD_ROLE_PRIMARY &&
 	    r.tell & drbd_node_mask(pd->conn->node_id)) {
@@ -266,7 +267,10 @@ bool drbd_new_volume_missed_peer(struct drbd_peer_device *pd,
 	       !drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.exposed);
 }
 
-/* Our UUIDs must not change during a handshake with another peer. */
+/*
+ * Our UUIDs must not change during a handshake with another peer. That peer
+ * decides by those that it was sent, and our result has to mirror its own.
+ */
 static bool drbd_wait_uuids_unfrozen(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
@@ -295,7 +299,8 @@ bool drbd_peer_uuids_expected(struct drbd_connection *conn, bool *connecting)
  * A diskless peer does not announce each UUID that it follows, and our history
  * is finite. So an unknown UUID is only newer than the generation that we had
  * when it arrived. If the peer reverts to a known UUID, an empty two-phase
- * commit may make a Consistent @disk UpToDate.
+ * commit may make a Consistent @disk UpToDate. This includes a Primary, which
+ * may write to other disks in its new generation without sending us P_STATE.
  */
 static void drbd_note_peer_ahead(struct drbd_peer_device *pd,
 				 enum drbd_disk disk)
@@ -306,6 +311,22 @@ static void drbd_note_peer_ahead(struct drbd_peer_device *pd,
 	if (pd->ahead_of && !ahead && disk == DRBD_D_CONSISTENT)
 		drbd_cluster_queue_empty_twopc(pd->dev->res);
 	pd->ahead_of = ahead ? ids->current_uuid : 0;
+}
+
+/*
+ * Is a node other than @conn's peer being promoted? It starts to write when it
+ * has sent the COMMIT, so that peer may pass on its first UUID before we see
+ * it as Primary. drbd_outdate_if_behind() is called when the transaction ends.
+ */
+static bool drbd_third_node_promotes(struct drbd_connection *conn)
+{
+	const struct drbd_twopc *tp = &conn->res->cluster.tp;
+
+	guard(mutex)(&conn->res->cluster.mutex);
+	return tp->state != DRBD_TWOPC_IDLE &&
+	       drbd_twopc_role_value(&tp->msg) == DRBD_ROLE_PRIMARY &&
+	       tp->msg.initiator != tp->me &&
+	       tp->msg.initiator != conn->node_id;
 }
 
 /* Handle P_CURRENT_UUID. @weak is the mask of nodes that miss the writes. */
@@ -348,7 +369,7 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 		drbd_abort_weak_resyncs(dev, weak);
 	if (todo & DRBD_RECV_NEW_CURRENT)
 		drbd_adopt_new_current_uuid(pd, uuid, weak);
-	if (todo & DRBD_RECV_OUTDATE)
+	if (todo & DRBD_RECV_OUTDATE && !drbd_third_node_promotes(pd->conn))
 		drbd_outdate_if_behind(dev);
 	if (todo & DRBD_RECV_EXPOSE)
 		drbd_set_exposed_uuid(dev, uuid);
@@ -682,6 +703,7 @@ bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 	    pd->lost.sent && !pd->lost.received)
 		dev->synced |= (dev->orphaned | dev->left_out) &
 			       drbd_node_mask(node);
+	/* Both returns below repeat the handshake if this changes the flags. */
 	pd->no_claim = drbd_recheck_suffices(pd, &env);
 	/* From protocol 119 on, the better disk wins despite a claim. */
 	if (pd->hs.d.rule != DRBD_RULE_LOST_QUORUM ||
@@ -1255,6 +1277,7 @@ drbd_resync_request_pick_source(struct drbd_device *dev, bool *remind)
 	struct drbd_peer_device *pd;
 	struct drbd_uuid_env env;
 	u64 two_primaries = 0;
+	bool served;
 	int node;
 
 	lockdep_assert_held(&dev->res->st.lock);
@@ -1274,8 +1297,9 @@ drbd_resync_request_pick_source(struct drbd_device *dev, bool *remind)
 		if (pd && pd->conn->conf.two_primaries)
 			two_primaries |= drbd_node_mask(node);
 	}
-	/* Of two Primaries, we reach one; we would miss the other's writes. */
-	if (st->s.weak && drbd_uuid_authoritative(&env))
+	/* We are or reach one of two Primaries, but miss the other's writes. */
+	if (st->s.weak &&
+	    (env.role == DRBD_ROLE_PRIMARY || drbd_uuid_authoritative(&env)))
 		return NULL;
 	node = drbd_uuid_pick_source(&dev->uuids, &env, two_primaries);
 	sp = drbd_states_pd(st, node, dev->volume);
@@ -1283,9 +1307,12 @@ drbd_resync_request_pick_source(struct drbd_device *dev, bool *remind)
 		return NULL;
 	/*
 	 * Within one generation, the peer may be the one that lacks the last
-	 * writes of a lost Primary, and a resync would undo "outdate".
+	 * writes of a lost Primary, and a resync would undo "outdate". But a
+	 * Primary with an unusable disk already serves the data of that peer,
+	 * which may not have lost the other Primary and sends no dagtag then.
 	 */
-	if ((sp->old.reconcile_owed ||
+	served = env.role == DRBD_ROLE_PRIMARY && env.disk <= DRBD_D_OUTDATED;
+	if (((sp->old.reconcile_owed && !served) ||
 	     (dev->outdated && env.disk == DRBD_D_OUTDATED)) &&
 	    !drbd_uuid_is_behind(&dev->uuids,
 				 env.peer[node].uuids->current_uuid))

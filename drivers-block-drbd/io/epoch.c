@@ -838,7 +838,8 @@ static void drbd_peer_req_update_bitmap(struct drbd_peer_req *req, bool acked,
 
 /*
  * Handle P_PEER_ACK: the nodes in its mask have all writes up to its dagtag.
- * Fails with -EPROTO if we have not acknowledged one of them. Any context.
+ * Fails with -EPROTO if we have started one of them and not acknowledged it.
+ * Held writes have no dagtag yet, and are left alone. Any context.
  */
 int drbd_got_peer_ack(struct drbd_connection *conn, u32 number, int volume,
 		      const union drbd_wire_body *body)

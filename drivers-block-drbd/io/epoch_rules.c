@@ -25,7 +25,7 @@
  */
 #define PROTO_CONFIRM_STABLE	114
 
-/* Returns true if a new epoch began; the caller then wakes the senders. */
+/* Returns true if a new epoch began, so that a barrier is due. */
 bool drbd_epoch_close(struct drbd_epoch *epoch)
 {
 	if (!epoch->writes)

@@ -301,7 +301,7 @@ void drbd_ahead_reset(struct drbd_connection *conn);
 
 /* Life cycle of a received write */
 enum drbd_peer_req_stage {
-	DRBD_PEER_REQ_HELD,		/* waits for an earlier epoch */
+	DRBD_PEER_REQ_HELD,		/* may not be started yet */
 	DRBD_PEER_REQ_WAIT_CONFLICT,	/* waits for an overlapping interval */
 	DRBD_PEER_REQ_WAIT_AL,		/* waits for the activity log */
 	DRBD_PEER_REQ_SUBMITTED,	/* not yet written and acknowledged */

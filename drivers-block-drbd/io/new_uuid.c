@@ -146,6 +146,11 @@ static bool drbd_may_rotate_uuid_84(const struct drbd_uuids *ids,
  * If the disk has failed meanwhile, it is unknown which UUID it holds. An
  * UpToDate peer must then get the new one, to recognize the disk either way.
  * Without such a peer, go back to @old, so that the disk can be attached again.
+ *
+ * The slots and the history may keep @old, which is harmless: equal current
+ * UUIDs are tested for first. The attach still needs a demotion if the disk did
+ * store the new UUID, or if @old is DRBD_UUID_JUST_CREATED, which is never
+ * exposed.
  */
 static bool drbd_new_uuid_revert(struct drbd_device *dev, u64 old)
 {
@@ -202,7 +207,9 @@ static void drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 	}
 	/*
 	 * The current UUID may be one that we adopted from another Primary.
-	 * Peers that have not confirmed it must get it before our writes.
+	 * Peers that have not confirmed it must get it before our writes, or
+	 * they would store those under the old UUID, and pass for equal to the
+	 * disk that has missed them.
 	 */
 	if (!made && drbd_uuid_authoritative(&env))
 		unconfirmed = drbd_uuid_unconfirmed_peers(&dev->uuids);
@@ -223,11 +230,12 @@ static void drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 /**
  * drbd_volume_new_uuid() - start a new data generation if one is due
  * @dev: the device
- * @forced: forced promotion; start one even if not due, given UpToDate data
+ * @forced: forced promotion; try even if none is due, given UpToDate data
  *
  * Waits for a concurrent call to finish. If a peer or disk is lost in the
  * meantime, another generation becomes due. Without quorum or access to
- * UpToDate data, or while a peer is yet to be fenced, it stays due.
+ * UpToDate data, or while a peer is yet to be fenced, it stays due. Even with
+ * @forced, drbd_uuid_rotate() keeps a UUID that no other node can be left with.
  *
  * Return: false if interrupted while waiting for a handshake.
  */
@@ -280,7 +288,9 @@ static bool drbd_new_uuid_urgent(struct drbd_device *dev, bool even_suspended)
 /*
  * A connection was lost: start the new generation before the writes in flight
  * complete without that peer. If it has @rebooted, resending cannot make up for
- * them, so do that even while I/O is suspended.
+ * them, so do that even while I/O is suspended, by suspend-io for example.
+ * Without quorum or good data, or while a DRBD 9 peer is yet to be fenced, no
+ * generation can start. It then stays due until I/O resumes.
  */
 void drbd_new_uuid_after_conn_loss(struct drbd_device *dev, bool rebooted)
 {

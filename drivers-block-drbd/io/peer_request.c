@@ -83,9 +83,10 @@ int drbd_check_packet_aligned(struct drbd_peer_device *pd,
 }
 
 /*
- * Pause while max-buffers are in use. Writes that wait for an earlier epoch are
- * sure to proceed. For others it is only a soft limit, as they may depend on
- * packets that follow.
+ * Pause while max-buffers are in use. Held writes are sure to proceed: they
+ * wait for earlier writes and flushes, and those at worst for activity log
+ * slots that P_PEER_ACK frees, which uses the control stream. For other writes
+ * it is only a soft limit, as they may depend on packets that follow.
  */
 static int drbd_incoming_throttle(struct drbd_connection *conn)
 {

@@ -252,6 +252,7 @@ int drbd_got_data_request(struct drbd_connection *conn,
 	const struct drbd_wire_block *w = &p->body.block;
 	u64 end = w->sector + (w->blksize >> SECTOR_SHIFT);
 	struct drbd_states *st = &conn->res->st;
+	u64 size;
 
 	/*
 	 * Serve a read that has crossed a shrink, unless the backing device has
@@ -265,11 +266,14 @@ int drbd_got_data_request(struct drbd_connection *conn,
 	    !drbd_peer_read_get_ldev(pd))
 		return drbd_send_neg_ack(pd, DRBD_P_NEG_DREPLY, w->sector,
 					 w->block_id, w->blksize);
-	if (end > bdev_nr_sectors(drbd_data_bdev(pd->dev->backing)) ||
-	    drbd_check_packet_aligned(pd, p, w->sector, w->blksize)) {
-		drbd_put_ldev(pd->dev);
-		return -EPROTO;
+	size = bdev_nr_sectors(drbd_data_bdev(pd->dev->backing));
+	if (end > size) {
+		drbd_err(pd, "%s: bad range %llu +%u, backing device size is %llu\n",
+			 p->kind->name, w->sector, w->blksize, size);
+	} else if (!drbd_check_packet_aligned(pd, p, w->sector, w->blksize)) {
+		drbd_peer_read_start(pd, w);
+		return 0;
 	}
-	drbd_peer_read_start(pd, w);
-	return 0;
+	drbd_put_ldev(pd->dev);
+	return -EPROTO;
 }

@@ -205,13 +205,17 @@ static void drbd_barrier_ack_apply(struct drbd_connection *conn,
 	unsigned long i;
 	u32 count;
 
-	for (count = 0; count < check->count; count++)
-		drbd_req_event(drbd_log_oldest_unconfirmed(conn, false),
-			       DRBD_REQ_EV_BARRIER_ACK, peer, false);
-	xa_for_each(&res->devices, i, dev) {
+	for (count = 0; count < check->count; count++) {
+		struct drbd_req *req = drbd_log_oldest_unconfirmed(conn, false);
+
+		dev = req->dev;
+		drbd_req_event(req, DRBD_REQ_EV_BARRIER_ACK, peer, false);
+		/* The peer may have no disk for the other volumes. */
 		if (dev->exposed.unacked &&
 		    drbd_epoch_reached(check->epoch, dev->exposed.epoch))
 			drbd_exposed_mark_used(&dev->exposed);
+	}
+	xa_for_each(&res->devices, i, dev) {
 		if (dev->exposed.marks & drbd_node_mask(peer)) {
 			bool durable = drbd_exposed_writes_durable(dev, peer);
 
@@ -416,23 +420,27 @@ static bool drbd_peer_ack_send_queued(struct drbd_resource *res)
  * A write normally gets its peer ack when it leaves the transfer log. Return
  * the oldest one without a peer ack if waiting for that could deadlock:
  *
+ * - I/O is suspended until a resync is done, and a peer that lacks
+ *   DRBD_FF_RESYNC_DAGTAG does not resync the extents in its activity log.
  * - I/O is suspended, and the activity log of a peer is full. That peer stops
  *   receiving, so it never sees the two-phase commit that would resume I/O.
- * - The write is held until the peers confirm a new current UUID. That can take
- *   later writes, which need its activity log slots on the peers.
+ * - The write, or an older one of any volume, is held until a new current UUID
+ *   is confirmed. That can take later writes, which need its activity log slots
+ *   on the peers, or quorum, and thus a resync that waits for it.
  * - A resync waits for the peer ack, and I/O may wait for that resync.
  */
 static struct drbd_req *drbd_peer_ack_due_early(struct drbd_resource *res)
 {
 	struct drbd_req *req;
+	bool held = false;
 
 	list_for_each_entry(req, &res->writes, writes) {
+		held |= req->r.state & DRBD_REQ_UNCONFIRMED;
 		if (drbd_dagtag_newer_or_equal(res->covered, req->dagtag))
 			continue;
 		if (res->peer_stalled)
 			return req;
-		if (req->r.state & DRBD_REQ_UNCONFIRMED &&
-		    drbd_request_durable(&req->r, 0))
+		if (held && drbd_request_durable(&req->r, 0))
 			return req;
 		if (drbd_flush_target_waiting(&res->flush_rounds, res->covered))
 			return req;
@@ -442,10 +450,15 @@ static struct drbd_req *drbd_peer_ack_due_early(struct drbd_resource *res)
 }
 
 /*
- * P_OUT_OF_SYNC normally waits until its write is done, and has to precede the
- * peer ack. Send it now for suspended writes that are on the local disk, or on
- * all other disks that are going to get them. Returns true if one of these
- * packets is still queued.
+ * A peer ack advances &drbd_resource.covered. A sync target that has asked with
+ * P_FLUSH_REQUESTS is then told that it knows of all writes up to there. If its
+ * P_OUT_OF_SYNC for one of them were still queued, it could finish the resync
+ * and become UpToDate without that block. So the peer ack waits until that
+ * packet is in the data stream, which the answer uses too.
+ *
+ * P_OUT_OF_SYNC normally waits until its write is done. Send it now for
+ * suspended writes that are on the local disk, or on all other disks that are
+ * going to get them. Returns true if one of these packets is still queued.
  */
 static bool drbd_send_oos_early(struct drbd_resource *res)
 {
@@ -738,7 +751,7 @@ static bool drbd_disk_timeout_check(struct drbd_device *dev)
 	if (!limit)
 		return false;
 	spin_lock_irq(&dev->res->st.lock);
-	/* Watch until the disk has failed; ->aborted is set before that. */
+	/* A Failed disk can hang too. Watch until its I/O has been aborted. */
 	watch = dev->backing && !READ_ONCE(dev->backing->fail_tracked);
 	expired = watch &&
 		  (drbd_io_expired(dev, limit, drbd_oldest_local_io(dev)) ||
@@ -815,8 +828,7 @@ void drbd_timeout_work(struct work_struct *work)
 	spin_lock_irq(&res->st.lock);
 	more |= !list_empty(&res->log);
 	res->peer_stalled = drbd_any_peer_stalled(res);
-	if (res->peer_stalled)
-		drbd_peer_ack_kick_early(res);
+	drbd_peer_ack_kick_early(res);
 	spin_unlock_irq(&res->st.lock);
 	if (more)
 		queue_delayed_work(drbd_wq, &res->timeout_work, HZ);

@@ -281,9 +281,9 @@ static bool drbd_req_peer_acked(struct drbd_req *req)
 }
 
 /*
- * Has a disk missed this write while no new current UUID records that yet?
- * After a crash, it could be the source of a resync that undoes the write, so
- * the write is restarted. A discard promises nothing, so it only needs quorum.
+ * Could a resync still undo this write? It is restarted then. Mainly, a disk
+ * has missed it while no new current UUID records that yet, and could be the
+ * source after a crash. A discard promises nothing, so it only needs quorum.
  * See also drbd_req_retry_later() and drbd_target_unaware().
  *
  * The other peers must have the new UUID too, or they could form a quorum with
@@ -305,6 +305,14 @@ static bool drbd_req_untracked(struct drbd_req *req,
 	 */
 	if ((req->op & REQ_OP_MASK) == REQ_OP_DISCARD)
 		return io->suspended && !io->quorate;
+	/*
+	 * The end of a suspension releases held writes too. But as long as
+	 * their generation is unconfirmed, a disk without it passes for having
+	 * all completed writes. The barrier of the retry confirms it.
+	 */
+	if (drbd_req_awaits_uuid_ack(req->dev, req->epoch) &&
+	    drbd_req_peer_acked(req))
+		return true;
 	/* Our disk was attached later; its sync source may lack the write. */
 	if (io->disk == DRBD_D_UP_TO_DATE && !(req->r.state & local))
 		return true;
@@ -499,7 +507,9 @@ static bool drbd_req_peer_ack_due(struct drbd_req *req, bool urgent)
 	 * The ack of @req covers the pending one only for the peers that got
 	 * @req. Send that now if one of its peers did not, unless that peer has
 	 * lost the disk: DRBD 9.3 keeps no record of the writes that it
-	 * rejects, and disconnects if a peer ack names one.
+	 * rejects, and disconnects if a peer ack names one. That still happens
+	 * if such an ack is due for another reason, as it does between two
+	 * nodes that run 9.3. The peer then connects again.
 	 */
 	missed = req->ack.sent & ~res->peer_ack.sent;
 	dev = missed ? xa_load(&res->devices, req->ack.volume) : NULL;
@@ -711,7 +721,7 @@ void drbd_req_event(struct drbd_req *req, enum drbd_request_event event,
 
 	lockdep_assert_held(&dev->res->st.lock);
 	trace_drbd_request_ack(req, event, node);
-	/* Each event that can end the wait for a peer is in this range. */
+	/* Each event that can end the wait for an ack is in this range. */
 	if (event >= DRBD_REQ_EV_RECV_ACK)
 		drbd_req_collect_local(req);
 	fx = __drbd_req_event(req, event, node, hold);
@@ -862,6 +872,10 @@ void drbd_req_walk(struct drbd_resource *res, enum drbd_request_event event,
 	res->walk = list_first_entry_or_null(&res->log, struct drbd_req, log);
 	while ((req = res->walk)) {
 		res->walk = drbd_log_next(req);
+		/* Each volume has its own generations. */
+		if (event == DRBD_REQ_EV_GENERATION_CONFIRMED &&
+		    drbd_req_awaits_uuid_ack(req->dev, req->epoch))
+			continue;
 		if (event == DRBD_REQ_EV_RESEND &&
 		    drbd_peer_gets_resync(req->dev, node)) {
 			drbd_req_event(req, DRBD_REQ_EV_SUSPEND_CANCEL, node,
@@ -931,15 +945,24 @@ void drbd_req_finish_work(struct work_struct *work)
 	drbd_req_unlock(res, irq);
 }
 
-/* Are all writes durable on the peers that must have them? */
+/*
+ * Are all writes durable on the peers that must have them? After the first held
+ * write, only lost peers count. A connected one may not get a later write until
+ * the held one has retired, because the P_OUT_OF_SYNC for any volume waits for
+ * that, and holds up the packets behind it.
+ */
 static bool drbd_writes_all_durable(struct drbd_device *dev)
 {
-	u64 stale = drbd_io_state(dev)->stale;
+	u64 ignore = drbd_io_state(dev)->stale;
 	struct drbd_req *req;
 
 	list_for_each_entry(req, &dev->res->writes, writes) {
-		if (req->dev == dev && !drbd_request_durable(&req->r, stale))
+		if (req->dev != dev)
+			continue;
+		if (!drbd_request_durable(&req->r, ignore))
 			return false;
+		if (req->r.state & DRBD_REQ_UNCONFIRMED)
+			ignore = ~0ULL;
 	}
 	return true;
 }
@@ -1165,7 +1188,6 @@ bool drbd_req_acked_unstable(struct drbd_device *dev, int node)
  */
 void drbd_req_clear_in_sync(struct drbd_peer_device *pd)
 {
-	const u16 mask = DRBD_REQ_NET_IN_SYNC | DRBD_REQ_NET_LOST;
 	struct drbd_device *dev = pd->dev;
 	int node = pd->conn->node_id;
 	struct drbd_req *req;
@@ -1173,8 +1195,7 @@ void drbd_req_clear_in_sync(struct drbd_peer_device *pd)
 	lockdep_assert_held(&dev->res->st.lock);
 
 	list_for_each_entry(req, &dev->res->writes, writes) {
-		if (req->dev == dev &&
-		    (req->r.net[node] & mask) == DRBD_REQ_NET_IN_SYNC)
+		if (req->dev == dev && req->r.net[node] & DRBD_REQ_NET_IN_SYNC)
 			drbd_oos_update_peer(dev, node, req->sector,
 					     req->r.size, false);
 	}

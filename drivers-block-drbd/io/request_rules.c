@@ -25,8 +25,11 @@ static void req_local_endio(struct drbd_request_change *to, bool ok, u32 fx)
 		to->fx |= DRBD_REQ_FX_MISUSE;
 		return;
 	}
-	if (to->state & DRBD_REQ_LOCAL_ABORTED)
+	/* The pages may have been reused, so even a success means nothing. */
+	if (to->state & DRBD_REQ_LOCAL_ABORTED) {
 		fx = DRBD_REQ_FX_LOCAL_LATE;
+		ok = false;
+	}
 	to->fx |= fx;
 	to->state &= ~DRBD_REQ_LOCAL_PENDING;
 	to->state |= DRBD_REQ_LOCAL_COMPLETED | (ok ? DRBD_REQ_LOCAL_OK : 0);
@@ -192,7 +195,8 @@ static void req_got_ack(struct drbd_request_change *to,
 
 /*
  * An 8.4 Primary has refused the write in favor of its own. It is repeated, so
- * it sets no out-of-sync bits unless the connection is lost.
+ * it sets no out-of-sync bits unless the connection is lost. If the device
+ * fails all I/O before the repetition, the difference stays unmarked.
  */
 static void req_got_retry_write(struct drbd_request_change *to)
 {
@@ -281,7 +285,8 @@ static void req_connection_lost(struct drbd_request_change *to,
 		    drbd_request_net_unconfirmed(req->net[other]))
 			to->state |= DRBD_REQ_IN_DOUBT;
 	}
-	to->net &= ~DRBD_REQ_NET_RETURNED;
+	/* A resync may overwrite the block before the write is done. */
+	to->net &= ~(DRBD_REQ_NET_RETURNED | NET_IN_SYNC);
 	if (drbd_request_net_carries(to->state, to->net))
 		to->net |= DRBD_REQ_NET_LOST;
 	if (event == DRBD_REQ_EV_CONN_LOST_SUSPENDED && may_resend) {
@@ -869,8 +874,13 @@ void drbd_request_bitmap_plan(const struct drbd_request *req,
  * A peer that resyncs from us may also lack a bit that was already set here: a
  * third node's P_PEERS_IN_SYNC cleared it on both nodes, and the peer's bitmap,
  * sent earlier, set it here again. So nothing is skipped if the peer may be our
- * sync target. That includes Established and PausedSyncT, because after the
- * device has grown, a peer starts to resync the new area without asking us.
+ * sync target.
+ *
+ * @repl is our own state. It can be Established then: after the device has
+ * grown, a peer starts to resync the new area without asking us. If our disk is
+ * invalidated at that point, with a third node as the source, all our bits are
+ * set, and pause_other_peers() turns Established into PausedSyncT. In the other
+ * target states, the peer has been chosen as our source, so it is no target.
  */
 enum drbd_request_event drbd_request_oos_event(enum drbd_repl repl, bool newly)
 {
@@ -922,5 +932,6 @@ void drbd_request_wait(const struct drbd_request *req,
 	    wait->answer || wait->stable)
 		return;
 	wait->older = finished;
-	wait->begin = !finished;
+	wait->begin = !finished && req->size;
+	wait->barrier = !finished && !req->size;
 }

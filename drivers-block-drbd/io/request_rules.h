@@ -136,7 +136,7 @@ struct drbd_request_verdict {
 	bool stale_here; /* for a write: the local disk is not UpToDate */
 	/* for a write: mask of all nodes except the UpToDate peers */
 	u64 stale;
-	/* a disk has missed the write, and no new UUID records that yet */
+	/* a resync could still undo the write, so it must be restarted */
 	bool untracked;
 	enum drbd_request_outcome outcome; /* result: what to do with the bio */
 	int error; /* result: negative errno, 0 unless @outcome is an error */
@@ -221,6 +221,7 @@ u32 drbd_request_apply(struct drbd_request *req, int node,
 /* What a request waits for */
 struct drbd_request_wait {
 	bool begin; /* activity log extents, or an overlapping request */
+	bool barrier; /* an empty flush: barrier acks for earlier writes */
 	bool disk;		/* the local disk */
 	bool resume;		/* I/O to be resumed */
 	bool generation;	/* a peer to confirm its data generation */

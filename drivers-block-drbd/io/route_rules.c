@@ -240,7 +240,7 @@ enum drbd_conflict drbd_interval_conflict(const struct drbd_interval_state *new,
 /*
  * Called when nothing blocks @i any more. A write counts as submitted from here
  * on; otherwise a resync could read the data about to be replaced and pass it
- * off as new. Resync requests only count once sent, read or written.
+ * off as new. A resync request only counts once its disk I/O is submitted.
  */
 void drbd_interval_unblock(struct drbd_interval_state *i)
 {
@@ -268,9 +268,11 @@ bool drbd_conflict_two_primaries(const struct drbd_interval_state *old)
  * already over. So P_STATE precedes the first packet of the other kind, in both
  * directions. The sender emits it, as only the sender knows the order.
  *
- * Ahead ends when all earlier writes are acked and all P_OUT_OF_SYNC packets
- * are sent. All other activity with the peer must have finished too, because no
- * bitmap exchange follows that could repair a mismatch.
+ * Ahead ends when the writes that were sent as data are acked, and the requests
+ * of an earlier resync have ended. No bitmap exchange follows: the peer has its
+ * bits from P_OUT_OF_SYNC. Some of those packets may still be unsent. As in any
+ * resync, they set bits when they arrive, and from protocol 123 on the target
+ * waits for them with P_FLUSH_REQUESTS before it finishes.
  */
 
 /*

@@ -739,7 +739,8 @@ static int drbd_read_pick_peer(struct drbd_req *req, bool local)
 	if (peer == DRBD_NO_NODE)
 		return peer;
 	conn = xa_load(&dev->res->connections, peer);
-	busier = dev->in_flight[READ] > conn->out.pending;
+	/* As in 8.4, this read already counts for the local disk. */
+	busier = atomic_read(&dev->local_bios) + 1 > conn->out.pending;
 	if (local &&
 	    !drbd_read_prefers_remote(dev->disk_conf.read_balancing,
 				      req->sector, busier, &dev->read_toggle))
@@ -925,34 +926,32 @@ static bool drbd_bio_exceeds_limits(struct bio *bio)
 	}
 }
 
-static void drbd_req_count_in_flight(struct drbd_device *dev, bool write)
-{
-	dev->in_flight[write]++;
-	dev->requests++;
-}
-
 /*
  * Requests are allocated before their admission, to save a critical section. If
  * @req is not admitted, it is freed, and its bio waits for drbd_request_work().
+ * @first: the bio was at the head of dev->waiting, and keeps that place.
  */
-static bool drbd_req_admit(struct drbd_req *req)
+static bool drbd_req_admit(struct drbd_req *req, bool first)
 {
 	struct drbd_device *dev = req->dev;
 	bool write = op_is_write(req->op);
 
+	dev->requests++;
 	/* The clone is missing if memory was short, or the disk is new. */
 	if ((req->local || drbd_req_disk(dev) < DRBD_D_INCONSISTENT) &&
-	    bio_list_empty(&dev->waiting) &&
+	    (first || bio_list_empty(&dev->waiting)) &&
 	    drbd_admission_check(dev, write) == DRBD_ADMIT &&
 	    !drbd_bio_exceeds_limits(req->master)) {
-		drbd_req_count_in_flight(dev, write);
+		dev->in_flight[write]++;
 		return true;
 	}
-	bio_list_add(&dev->waiting, req->master);
+	if (first)
+		bio_list_add_head(&dev->waiting, req->master);
+	else
+		bio_list_add(&dev->waiting, req->master);
 	if (bio_list_peek(&dev->waiting) == req->master)
 		drbd_submit_kick(dev);
 	drbd_req_drop_local_bio(req);
-	dev->requests++;
 	drbd_req_free(req);
 	return false;
 }
@@ -993,7 +992,7 @@ static void drbd_req_start(struct drbd_req *req, struct bio_list *submit)
  * Only the first may wait for a mempool: the others would do so holding some.
  */
 static void drbd_submit_batch(struct drbd_device *dev, struct bio_list *bios,
-			      bool admitted)
+			      bool waited)
 {
 	struct bio_list submit = BIO_EMPTY_LIST;
 	struct drbd_req *req, *next;
@@ -1014,7 +1013,7 @@ static void drbd_submit_batch(struct drbd_device *dev, struct bio_list *bios,
 	spin_lock_irqsave(&dev->res->st.lock, irq);
 	list_for_each_entry_safe(req, next, &batch, entry) {
 		list_del_init(&req->entry);
-		if (admitted || drbd_req_admit(req))
+		if (drbd_req_admit(req, waited))
 			drbd_req_start(req, &submit);
 	}
 	drbd_submit_unlock(dev, &submit, true, irq);
@@ -1120,13 +1119,12 @@ static bool drbd_req_process_waiting(struct drbd_device *dev)
 	switch (bio ? drbd_admission_check(dev, write) : DRBD_ADMIT_WAIT) {
 	case DRBD_ADMIT:
 		bio_list_pop(&dev->waiting);
+		spin_unlock_irqrestore(&dev->res->st.lock, irq);
 		if (drbd_bio_exceeds_limits(bio)) {
-			spin_unlock_irqrestore(&dev->res->st.lock, irq);
 			submit_bio_noacct(bio);
 			return true;
 		}
-		drbd_req_count_in_flight(dev, write);
-		spin_unlock_irqrestore(&dev->res->st.lock, irq);
+		/* This checks again, as the state may change meanwhile. */
 		bio_list_add(&bios, bio);
 		drbd_submit_batch(dev, &bios, true);
 		return true;

@@ -81,6 +81,7 @@ static bool drbd_md_io_done(const unsigned int *pending, unsigned int depth)
  * they are still in flight; don't touch their bios or buffers.
  */
 static int drbd_md_io_wait(struct drbd_backing *backing,
+			   struct block_device *bdev,
 			   const unsigned int *pending, unsigned int depth)
 {
 	long limit = READ_ONCE(backing->timeout) ?: MAX_SCHEDULE_TIMEOUT;
@@ -98,8 +99,7 @@ static int drbd_md_io_wait(struct drbd_backing *backing,
 		return 0;
 	if (!limit)
 		drbd_err(backing->minor,
-			 "meta-data IO operation timed out on %pg\n",
-			 drbd_meta_bdev(backing));
+			 "meta-data IO operation timed out on %pg\n", bdev);
 	drbd_backing_abort(backing);
 	return -ETIMEDOUT;
 }
@@ -115,6 +115,7 @@ static void drbd_md_endio(struct bio *bio)
 static int drbd_md_io_submit_wait(struct drbd_backing *backing,
 				  struct drbd_md_io *io)
 {
+	struct block_device *bdev = io->bio.bi_bdev;
 	bool flush = op_is_flush(io->bio.bi_opf);
 	int err;
 
@@ -122,7 +123,7 @@ static int drbd_md_io_submit_wait(struct drbd_backing *backing,
 	io->bio.bi_end_io = drbd_md_endio;
 	drbd_md_io_start(backing, &io->pending);
 	submit_bio(&io->bio);
-	err = drbd_md_io_wait(backing, &io->pending, 0);
+	err = drbd_md_io_wait(backing, bdev, &io->pending, 0);
 	if (err)
 		return err;
 	err = blk_status_to_errno(io->bio.bi_status);
@@ -472,13 +473,15 @@ static bool drbd_bm_io_failed(struct drbd_backing *backing)
 /* Wait until at most @depth bios are in flight. */
 static int drbd_bm_io_wait(struct drbd_backing *backing, unsigned int depth)
 {
-	drbd_md_io_wait(backing, &backing->bitmap_pending, depth);
+	drbd_md_io_wait(backing, drbd_meta_bdev(backing),
+			&backing->bitmap_pending, depth);
 	return drbd_bm_io_failed(backing) ? -EIO : 0;
 }
 
 /*
  * Read the pages of @bm, which is not in use yet. Does not count the bits. The
  * bios hold references to the pages, so @bm can be freed even after a timeout.
+ * An earlier abort or bitmap error is only noticed after the first bio.
  */
 int drbd_bm_load(struct drbd_backing *backing, struct drbd_bitmap *bm)
 {

@@ -175,9 +175,10 @@ void drbd_bm_clear_obsolete(struct drbd_device *dev, int slot)
 
 /*
  * Record that the bits for @nodes mark no real difference. They are kept until
- * both disks are UpToDate and connected. If a Primary has lost a node and its
- * new current UUID has yet to arrive (&drbd_device.left_out), conclusions from
- * UUIDs may be stale, so nothing is marked.
+ * that node is connected and both disks are at least Outdated. If a Primary has
+ * lost a node and its new current UUID has yet to arrive
+ * (&drbd_device.left_out), conclusions from UUIDs may be stale, so nothing is
+ * marked.
  */
 void drbd_bm_mark_obsolete(struct drbd_device *dev, u64 nodes)
 {
@@ -369,7 +370,10 @@ void drbd_bm_apply_handshake(struct drbd_peer_device *pd,
 			drbd_bm_slot_merge(dev, slots[from].bitmap_index,
 					   drbd_bm_slot_mask(slot));
 	}
-	/* The new bitmap UUID must not reach the disk without its bits. */
+	/*
+	 * The new bitmap UUID must not reach the disk without its bits. After a
+	 * crash, a resync by that UUID would skip blocks that differ.
+	 */
 	if ((todo.op != DRBD_BITMAP_KEEP || todo.merge) &&
 	    !drbd_bitmap_write(dev))
 		todo.slot_uuid = 0;
@@ -476,7 +480,11 @@ int drbd_volume_forget_peer(struct drbd_device *dev, int node, u32 keep)
 		else
 			drbd_bm_slots_set(dev, drbd_bm_slot_mask(slot),
 					  DRBD_BM_ALL_BITS);
-		/* Bitmap first: a crash in between leaves too many bits set. */
+		/*
+		 * Bitmap first, or a crash could leave a vacant slot without
+		 * some of those changes. This way, @node may keep a slot that
+		 * has lost other bits, but its disk has been given up anyway.
+		 */
 		err = drbd_bm_write(dev->backing, &dev->bm, &dev->bm_lock);
 		if (err) {
 			drbd_fail_disk(dev);

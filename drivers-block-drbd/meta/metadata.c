@@ -453,7 +453,10 @@ int drbd_md_write_superblock(struct drbd_device *dev,
 	return err;
 }
 
-/* drbd_md_sync() without a disk reference; the caller pins @backing. */
+/*
+ * drbd_md_sync() without a disk reference. @backing is @dev->backing, and the
+ * caller keeps it from being released.
+ */
 int drbd_md_sync_backing(struct drbd_device *dev, struct drbd_backing *backing)
 {
 	int err = 0;

@@ -136,8 +136,10 @@ static void size_receive_diskful(const struct drbd_size_remote *remote,
 	if (local->handshake) {
 		limit = min_not_zero(limit, local->smallest_attached);
 	} else if (remote->diskless && size_must_not_shrink(local)) {
-		/* Its d_size is second-hand and may predate the last growth. */
+		/* Its sizes are second-hand and may predate the last growth. */
 		limit = max(limit, local->current_size);
+		if (remote->u_size < local->current_size)
+			result->user_size = local->user_size;
 	}
 
 	/* The peer is larger than we can become: keep our size. */
@@ -244,8 +246,8 @@ bool drbd_attach_area_is_clean(const struct drbd_sb *sb,
  * without negotiating. A Primary is the source, as it may write there at once;
  * otherwise the node ids decide. With peers that lack two-phase commit for
  * resizing, the new size spreads through P_SIZES, and each node only resyncs
- * with its neighbors in node id order. That reaches all nodes without a resync
- * between every pair.
+ * with its neighbors in node id order, to avoid a resync between every pair.
+ * Where that leaves a node out, the new area stays marked out of sync.
  */
 
 #define AL_KIB_MIN		(4 * DRBD_AL_BLOCKS_MIN)
@@ -462,10 +464,11 @@ void drbd_limits_stack(const struct drbd_limits_options *options,
 /*
  * Splitting discards into discard and zero-out for the backing device
  *
- * Replicas must stay identical. A device only discards whole chunks, so the
- * partial chunks at both ends would differ between devices of different
- * geometry; they are zeroed instead. That relies on discarded chunks reading
- * back as zeroes; where they may not, see drbd_discard_peer_flags().
+ * A device only discards whole chunks, so the partial chunks at both ends would
+ * differ between devices of different geometry; they are zeroed instead. That
+ * relies on discarded chunks reading back as zeroes. Where they may not,
+ * drbd_discard_peer_flags() turns the discard of a peer into a zero-out. A
+ * local one stays a discard, so that range can differ between the replicas.
  */
 
 /* In sectors; keeps the byte count within 32 bits. */

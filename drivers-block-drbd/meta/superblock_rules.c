@@ -56,7 +56,7 @@ u64 drbd_md_bits_per_slot(u64 bitmap_sectors, u32 peers)
 	return div_u64(bitmap_sectors * 64, peers) * 64;
 }
 
-/* Largest supported device. On 32-bit machines, it is the same as in 8.4. */
+/* Largest supported device. 32-bit machines have as many bits as with 8.4. */
 u64 drbd_md_max_sectors(u32 bytes_per_bit, unsigned int bits_per_long)
 {
 	if (bits_per_long > 32)
@@ -664,6 +664,9 @@ static struct md_field md_find_bad_field(int idx, u64 md_capacity,
 	if (al_area != al_sectors ||
 	    !IS_ALIGNED(layout->bm_offset, DRBD_MD_BLOCK_SECT))
 		return MD_FIELD(layout, bm_offset);
+	/* Otherwise a damaged bm_offset could put the bitmap into the data. */
+	if (internal && layout->md_size_sect != area.last - area.first + 1)
+		return MD_FIELD(layout, md_size_sect);
 	need = drbd_md_bitmap_sectors(sb->effective_size, layout->bm_max_peers,
 				      layout->bm_bytes_per_bit);
 	if (area.bitmap_sectors < need)
@@ -858,7 +861,9 @@ u32 drbd_md_flags_to_store(u32 stored, u32 flags, bool settled)
  * A crash with the activity log disabled loses the out-of-sync bits that were
  * only in memory. Returns the mask of the slots that must be set completely. On
  * a crashed Primary, those are all. A Secondary spares the slots of the nodes
- * without a bitmap UUID, which were getting the same writes from the Primary.
+ * without a bitmap UUID, which were getting the same writes from the Primary,
+ * so that its reboot takes no full resync. That leaves the writes in flight to
+ * the Primary. If that is diskless and crashes too, nothing records them.
  * DRBD_MDF_CRASHED_PRIMARY without DRBD_MDF_PRIMARY_IND is left over from an
  * earlier crash, and says nothing about the bitmap.
  */

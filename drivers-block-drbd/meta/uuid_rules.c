@@ -71,9 +71,12 @@ static void uuid_history_prepend(u64 *history, u64 uuid)
 
 /*
  * Add @uuid to the history; returns true if that changed it. A UUID that peers
- * find anyway, as current or bitmap UUID, takes no entry. The first entry is
- * made even if a slot has it, as it may be the UUID of the initial ("day 0")
- * data, which a new node can still have.
+ * find anyway, as current or bitmap UUID, takes no entry.
+ *
+ * The first entry is made even if a slot has it. It may be the UUID of the
+ * initial ("day 0") data, with which a new node can join at any time. Slots are
+ * also overwritten without a push, by drbd_uuid_set_slot(). With that UUID
+ * gone, the new node would be refused as having unrelated data.
  */
 bool drbd_uuid_push_history(struct drbd_uuids *ids, u64 uuid)
 {
@@ -88,7 +91,10 @@ bool drbd_uuid_push_history(struct drbd_uuids *ids, u64 uuid)
 	return true;
 }
 
-/* Does the peer have generation @uuid or a descendant of it? */
+/*
+ * Does the peer have generation @uuid or a descendant of it? Also true while it
+ * is being resynced to one. Only its disk state tells if the data is usable.
+ */
 bool drbd_peer_has_uuid(const struct drbd_peer_uuids *view, u64 uuid)
 {
 	int n;
@@ -381,9 +387,10 @@ void drbd_uuid_mark_unconfirmed(struct drbd_uuids *ids,
  *
  * If the slot holds the sync UUID of an interrupted resync, the peer may have
  * missed P_SYNC_UUID and still have the previous bitmap UUID, or have
- * finished and adopted the current UUID of that time. Keep the latter in
- * history[0] and the former in history[1]. Finding the former shows that this
- * is the case even if the peer's protocol is not known, as after a restart.
+ * finished and adopted the current UUID of that time. Keep that current UUID in
+ * history[0] and the previous bitmap UUID in history[1]; either peer then gets
+ * a full resync. The sync UUID is derived from the previous bitmap UUID, so
+ * this case is recognized even if the peer's protocol is not known.
  *
  * Otherwise send @old and a copy of the bitmap UUID. 8.4 does not look for our
  * bitmap UUID in its history, and could take a split brain for unrelated data.
@@ -441,7 +448,11 @@ bool drbd_uuid_rotate(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 		return false;
 	drbd_uuid_set_current(ids, random[1], env->role);
 	ids->creator = ids->self;
-	/* @got may consist of slots that peers do not get to see. */
+	/*
+	 * Leave @old to the slots if a node is left behind with it, in a slot
+	 * that peers get to see. Unless it is that of day 0, it then needs no
+	 * entry even in an empty history.
+	 */
 	if (!got || day0 || !uuid_in_slots(ids, old))
 		drbd_uuid_push_history(ids, old);
 	if (!drbd_uuid_unset(old))
@@ -533,7 +544,10 @@ u64 drbd_uuid_start_source_84(struct drbd_uuids *ids, int target, u64 dagtag,
 	u64 uuid = drbd_uuid_unset(old) ? fresh : old + DRBD_UUID_SYNC_OFFSET;
 
 	drbd_uuid_replace_slot(ids, target, uuid, dagtag);
-	/* A target that misses the packet looks for @old in two entries. */
+	/*
+	 * A target that misses the packet keeps @old. It gets a bitmap resync
+	 * if it finds that in history[0], and a full one for history[1].
+	 */
 	if (drbd_uuid_in_history(ids->history, old) &&
 	    !drbd_uuid_equal(ids->history[0], old))
 		uuid_history_prepend(ids->history, old & ~DRBD_UUID_PRIMARY);
@@ -615,10 +629,11 @@ void drbd_uuid_forget_peer(struct drbd_uuids *ids, int node, u32 keep)
 
 /*
  * Does peer @p have no bitmap UUID for some disk, which thus has the exposed
- * generation and may miss the next write? @absent is the mask of nodes that our
- * last rotation left behind. Until there are any, be cautious: count connected
- * UpToDate disks too and, if @intentional, a @p that reports no node as left
- * behind.
+ * generation and may miss the next write? Like existing peers, also count
+ * connected UpToDate disks and, if @intentional, a @p that reports no node as
+ * left behind. No write depends on these two: a connected disk gets it, and
+ * losing one makes another rotation due. They are dropped once our last
+ * rotation has left nodes behind (@absent), so that an absence costs one UUID.
  */
 static bool peer_sees_absent_in_sync(const struct drbd_uuids *ids,
 				     const struct drbd_uuid_env *env, int p,
@@ -659,11 +674,13 @@ static bool absent_disk_may_have_uuid(const struct drbd_uuid_peer *peer,
 		       drbd_uuid_equal(peer->uuids->current_uuid, exposed);
 	if (peer->disk < DRBD_D_INCONSISTENT || peer->disk > DRBD_D_UNKNOWN)
 		return false;
-	/* Not seen since this node started, so it may have anything. */
+	/* Its UUIDs are forgotten soon after the connection is lost. */
 	if (!peer->uuids)
 		return true;
-	if (peer->uuids->flags & DRBD_UUID_FLAG_SYNC_TARGET)
-		return false;
+	/* A sync target may have finished just before it was lost. */
+	if (peer->disk == DRBD_D_INCONSISTENT ||
+	    peer->uuids->flags & DRBD_UUID_FLAG_SYNC_TARGET)
+		return true;
 	return !peer->uuids->current_uuid ||
 	       drbd_uuid_equal(peer->uuids->current_uuid, exposed);
 }
@@ -756,7 +773,7 @@ u64 drbd_diskless_rotate_uuid(struct drbd_uuids *ids, struct drbd_uuid_env *env,
 			continue;
 		}
 		mask |= drbd_node_mask(n);
-		/* Outdated and Consistent peers get no writes, nor the UUID. */
+		/* Outdated and Consistent peers get it, but do not adopt it. */
 		if (env->peer[n].uuids &&
 		    env->peer[n].disk != DRBD_D_OUTDATED &&
 		    env->peer[n].disk != DRBD_D_CONSISTENT)
@@ -1067,7 +1084,8 @@ bool drbd_diskless_peer_behind(const struct drbd_uuids *ids,
  * The peer's disk state to assume on connect. With the UUID that this diskless
  * Primary exposes, the peer becomes UpToDate (see follow_diskless_primary())
  * but reports that only later. Writes until then must be replicated to it, not
- * marked out of sync.
+ * marked out of sync. If it stays Outdated, next to a second Primary, the state
+ * that it sends after every connect corrects this, and it refuses reads.
  */
 enum drbd_disk drbd_diskless_peer_disk(const struct drbd_uuids *ids,
 				       const struct drbd_uuid_env *env,
@@ -1176,9 +1194,10 @@ bool drbd_uuid_claims_newer(const struct drbd_uuids *ids,
 
 /*
  * Did @from send its UUIDs before it learned that this node was promoted and
- * has a new current UUID? It did if it calls itself stable. We have no bitmap
- * UUID for it, so it is going to adopt the new UUID; comparing its old one
- * would start a needless resync.
+ * has a new current UUID? It did if it calls itself stable. GOT_STABLE alone
+ * counts too: that packet was due before the promotion, if built after it. We
+ * have no bitmap UUID for @from, so it is going to adopt the new UUID;
+ * comparing its old one would start a needless resync.
  */
 bool drbd_uuid_crossed_promotion(const struct drbd_uuids *ids,
 				 const struct drbd_uuid_env *env, int from)

@@ -18,7 +18,8 @@
 
 /*
  * Flags of P_UUIDS and P_UUIDS110. NEW_DATAGEN announces a new current UUID.
- * GOT_STABLE says that the sender just became stable; the answer has RESYNC,
+ * GOT_STABLE says that the sender just became stable, or is stable and no
+ * longer a sync target, which a Primary can be too. The answer has RESYNC,
  * which asks for a comparison, by disk states if DISKLESS_PRIMARY is set too.
  * RECONNECT says that the sender has stayed up since the last connection.
  */
@@ -136,10 +137,11 @@ enum drbd_exposed_result {
 	DRBD_EXPOSED_ADOPT,	/* adopt its generation and announce it */
 	/* it is newer than what this Primary exposes; demote or retry */
 	DRBD_EXPOSED_RETRY,
-	DRBD_EXPOSED_OUTDATED,	/* it is older; treat it as Outdated at most */
+	/* it is older, or we cannot tell yet; treat it as Outdated at most */
+	DRBD_EXPOSED_OUTDATED,
 	/*
 	 * it only lacks writes that can be resent; treat it as UpToDate and
-	 * send it the new UUID after those
+	 * send it the new UUID, which may overtake them
 	 */
 	DRBD_EXPOSED_RELABEL,
 	DRBD_EXPOSED_DISCONNECT,	/* it has other data */

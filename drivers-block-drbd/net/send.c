@@ -788,7 +788,7 @@ int drbd_send_current_state(struct drbd_peer_device *pd)
 	return __drbd_send_current_state(pd);
 }
 
-/* Send our role; for a DRBD 9 peer, as a P_STATE without a volume. */
+/* Tell the peer our role after a demotion. */
 int drbd_send_role(struct drbd_connection *conn, enum drbd_node_role role)
 {
 	const struct drbd_wire_state state = { .role = role };
@@ -808,6 +808,9 @@ int drbd_send_role(struct drbd_connection *conn, enum drbd_node_role role)
 	/* Don't revert the COMMIT of a later role change. */
 	guard(mutex)(&conn->res->cluster.role_mutex);
 	if (READ_ONCE(conn->res->st.s.old.role) != role)
+		return 0;
+	/* The caller may be late, and a new handshake tells the role anyway. */
+	if (drbd_conn_cstate(conn) != DRBD_C_CONNECTED)
 		return 0;
 	body.state = drbd_wire_state_encode(&state, conn->link.version);
 	return drbd_send_packet(conn, DRBD_P_STATE, DRBD_NO_VOLUME, &body, NULL,

@@ -218,9 +218,9 @@ struct drbd_commands {
 	int (*set_fencing_84)(struct drbd_cmd *cmd, u32 policy);
 	int (*timeout_type)(struct drbd_cmd *cmd, u32 *type);
 
-	/* in strcmp() order */
-	struct drbd_resource *(*resource_next)(const char *after);
-	/* false, with only the name set, if it was deleted */
+	/* in strcmp() order; advances @cursor to the name of the result */
+	struct drbd_resource *(*resource_next)(char *cursor);
+	/* false if it was deleted */
 	bool (*resource_dump)(struct drbd_resource *resource, struct drbd_resource_dump *dump);
 	bool (*device_dump)(struct drbd_resource *resource, s32 after,
 			    struct drbd_device_dump *dump);
@@ -273,7 +273,8 @@ struct drbd_helper_event {
 
 /*
  * DRBD_EVENT_DESTROY and DRBD_EVENT_RENAME report the object's identifiers,
- * statistics and paths, but not the rest of its state.
+ * statistics and paths, but not the rest of its state. A path is always
+ * reported in full.
  */
 struct drbd_event {
 	enum drbd_event_object object;	/* selects the union member */
@@ -296,8 +297,8 @@ bool drbd_nl_has_listeners(void);
 
 /*
  * Send events that listeners see as one change. May sleep, and allocates with
- * GFP_NOIO. If that fails, listeners see a gap in the sequence numbers. The
- * caller must send events in the order in which the changes were committed.
+ * GFP_NOIO. If that fails, listeners get -ENOBUFS. The caller must send events
+ * in the order in which the changes were committed.
  */
 void drbd_nl_notify(const struct drbd_event *events, unsigned int count);
 

@@ -7,6 +7,7 @@
 
 #include <kunit/static_stub.h>
 #include <linux/moduleparam.h>
+#include <linux/sched/signal.h>
 #include <linux/slab.h>
 #include <net/net_namespace.h>
 
@@ -42,7 +43,6 @@ static int drbd_set_strict_names(const char *val, const struct kernel_param *kp)
 	if (err || !strict_names)
 		return err;
 	while ((res = drbd_resource_next(name))) {
-		strscpy(name, res->name);
 		if (!drbd_name_is_strict(name)) {
 			drbd_info(res, "non-strict name still in use\n");
 			count++;
@@ -106,7 +106,10 @@ static bool drbd_cmd_connection_deleted(const struct drbd_cmd *cmd)
 	return conn && conn->unregistered;
 }
 
-/* The objects were looked up before res->admin was taken, and may be gone. */
+/*
+ * The objects were looked up before res->admin was taken, and may be gone. A
+ * rename in between is ignored: the command follows the resource.
+ */
 static int drbd_cmd_check_objects(struct drbd_cmd *cmd,
 				  const struct drbd_resource *res)
 {
@@ -230,6 +233,10 @@ static int drbd_adm_del_resource(struct drbd_cmd *cmd)
 	return admin.err ?: unlink_resource(cmd->resource);
 }
 
+/*
+ * Does not take res->admin: its holder may wait for suspended I/O, which new
+ * options can resume or fail.
+ */
 static int drbd_adm_resource_options(struct drbd_cmd *cmd,
 				     const struct drbd_option_change *change)
 {
@@ -330,17 +337,27 @@ static int drbd_adm_secondary(struct drbd_cmd *cmd, bool force)
 	return admin.err ?: do_set_role(cmd, false, force);
 }
 
+/* Thaw the file systems, unless a suspend-io is in effect. */
 static void thaw_devices(struct drbd_resource *res)
 {
 	struct drbd_device *dev;
 
+	lockdep_assert_held(&res->freeze);
+	scoped_guard(spinlock_irq, &res->st.lock) {
+		if (res->st.s.old.susp_user)
+			return;
+	}
 	drbd_for_each_device(res, dev) {
 		if (test_and_clear_bit(0, &dev->frozen))
 			bdev_thaw(dev->disk->part0);
 	}
 }
 
-/* Flush and freeze the file systems on all devices. */
+/*
+ * Flush and freeze the file systems on all devices. If the disk fails during
+ * the flush, I/O may get suspended until an attach or a resume-io. Those need
+ * res->admin, so the caller must not hold it.
+ */
 static int freeze_devices(struct drbd_cmd *cmd, struct drbd_resource *res)
 {
 	struct drbd_device *dev;
@@ -358,40 +375,38 @@ static int freeze_devices(struct drbd_cmd *cmd, struct drbd_resource *res)
 			continue;
 		err = bdev_freeze(dev->disk->part0);
 		if (!err) {
-			/* Not earlier: resume-io thaws without res->admin. */
 			set_bit(0, &dev->frozen);
+			/*
+			 * Either delete_device() sees the bit, or we see that
+			 * the device is being deleted.
+			 */
+			smp_mb__after_atomic();
+			if (READ_ONCE(dev->unregistered) &&
+			    test_and_clear_bit(0, &dev->frozen))
+				bdev_thaw(dev->disk->part0);
 			continue;
 		}
 		drbd_cmd_text(cmd,
 			      "cannot freeze the file system on drbd%u: %d",
 			      dev->minor, err);
 		drbd_device_put(dev);
-		thaw_devices(res);
 		return DRBD_ERR_INVALID_REQUEST;
 	}
-	return DRBD_NO_ERROR;
+	/* A command that was killed must not suspend I/O after a resume-io. */
+	return signal_pending(current) ? DRBD_ERR_INTR : DRBD_NO_ERROR;
 }
 
-static int do_suspend_io(struct drbd_cmd *cmd, struct drbd_resource *res,
-			 bool freeze)
+static int do_suspend_io(struct drbd_cmd *cmd, struct drbd_resource *res)
 {
 	struct drbd_change chg;
-	int rv = DRBD_NO_ERROR;
 
 	CLASS(drbd_admin, admin)(cmd, res);
 	if (admin.err)
 		return admin.err;
-	if (freeze)
-		rv = freeze_devices(cmd, res);
-	if (rv != DRBD_NO_ERROR)
-		return rv;
 	drbd_change_begin(&chg, &res->st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "suspend-io";
 	res->st.s.new.susp_user = true;
-	rv = drbd_cmd_change_end(cmd, &chg);
-	if (rv < DRBD_SS_SUCCESS)
-		thaw_devices(res);
-	return rv;
+	return drbd_cmd_change_end(cmd, &chg);
 }
 
 /* Has application I/O drained, or is it suspended for another reason? */
@@ -416,8 +431,16 @@ static int drbd_adm_suspend_io(struct drbd_cmd *cmd, bool freeze,
 			       bool flush_to_peers)
 {
 	struct drbd_resource *res = cmd->device->res;
-	int rv = do_suspend_io(cmd, res, freeze);
+	int rv;
 
+	if (mutex_lock_interruptible(&res->freeze))
+		return DRBD_ERR_INTR;
+	rv = freeze ? freeze_devices(cmd, res) : DRBD_NO_ERROR;
+	if (rv == DRBD_NO_ERROR)
+		rv = do_suspend_io(cmd, res);
+	if (!drbd_cmd_succeeded(rv))
+		thaw_devices(res);
+	mutex_unlock(&res->freeze);
 	/* Wait without res->admin, so that resume-io can end the wait. */
 	if (drbd_cmd_succeeded(rv) &&
 	    wait_event_interruptible(res->st.wait,
@@ -450,8 +473,12 @@ static int drbd_adm_resume_io(struct drbd_cmd *cmd)
 	int rv = do_resume_io(cmd, res);
 
 	/* Not under res->admin: thawing writes, which may still block. */
-	if (drbd_cmd_succeeded(rv))
-		thaw_devices(res);
+	if (!drbd_cmd_succeeded(rv))
+		return rv;
+	if (mutex_lock_interruptible(&res->freeze))
+		return DRBD_ERR_INTR;
+	thaw_devices(res);
+	mutex_unlock(&res->freeze);
 	return rv;
 }
 
@@ -890,11 +917,6 @@ static int drbd_adm_new_connection(struct drbd_cmd *cmd,
 	if (cmd->peer_node_id >= DRBD_NODES ||
 	    cmd->peer_node_id == res->node_id)
 		return drbd_cmd_invalid(cmd, "peer node id out of range, or my own");
-	drbd_for_each_connection(res, conn)
-		has_84 |= drbd_conn_is_84(conn) && READ_ONCE(conn->out.up);
-	if (has_84)
-		return drbd_cmd_invalid(cmd,
-					"Cannot add a peer while connected to a DRBD 8.4 peer");
 	rv = drbd_adm_check_name(cmd, conf->name, false);
 	if (rv == DRBD_NO_ERROR)
 		rv = drbd_crypto_check_conf(cmd, conf);
@@ -913,6 +935,13 @@ static int drbd_adm_new_connection(struct drbd_cmd *cmd,
 	if (rv != DRBD_NO_ERROR)
 		return rv;
 	mutex_lock(&res->conf);
+	drbd_for_each_connection(res, conn)
+		has_84 |= drbd_conn_is_84(conn) && READ_ONCE(conn->out.up);
+	if (has_84) {
+		mutex_unlock(&res->conf);
+		return drbd_cmd_invalid(cmd,
+					"Cannot add a peer while connected to a DRBD 8.4 peer");
+	}
 	conn = drbd_connection_create(res, cmd->peer_node_id, conf);
 	if (!IS_ERR(conn)) {
 		drbd_cpus_apply(res, conn->out.sender->task);
@@ -1132,7 +1161,7 @@ static int drbd_change_bitmap_slot(struct drbd_cmd *cmd,
 	struct drbd_states *st = &pd->dev->res->st;
 	struct drbd_state_pd *sp;
 	bool disks;
-	int d;
+	int d, err;
 
 	spin_lock_irq(&st->lock);
 	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
@@ -1145,16 +1174,18 @@ static int drbd_change_bitmap_slot(struct drbd_cmd *cmd,
 	spin_unlock_irq(&st->lock);
 	if (!bitmap && disks)
 		return drbd_cmd_invalid(cmd, "Can not drop the bitmap when both sides have a disk");
-	if (!bitmap)
-		return drbd_volume_forget_peer(pd->dev, pd->conn->node_id,
-					       DRBD_MDF_NODE_EXISTS) ?
-			       DRBD_ERR_IO_MD_DISK :
-			       DRBD_NO_ERROR;
-	if (!drbd_volume_assign_slot(pd->dev, pd->conn->node_id))
+	if (bitmap)
+		err = drbd_volume_assign_slot(pd->dev, pd->conn->node_id);
+	else
+		err = drbd_volume_forget_peer(pd->dev, pd->conn->node_id,
+					      DRBD_MDF_NODE_EXISTS);
+	if (!err)
 		return DRBD_NO_ERROR;
 	spin_lock_irq(&st->lock);
-	pd->conf.bitmap = false;
+	pd->conf.bitmap = !bitmap;
 	spin_unlock_irq(&st->lock);
+	if (!bitmap)
+		return DRBD_ERR_IO_MD_DISK;
 	return drbd_cmd_invalid(cmd, "No bitmap slot available in meta-data");
 }
 
@@ -1262,7 +1293,10 @@ static int drbd_resource_down(struct drbd_cmd *cmd, struct drbd_resource *res)
 		return rv;
 	}
 	res->explicit_primary = false;
-	/* The reader is most likely udev. going_down keeps out new ones. */
+	/*
+	 * The reader is most likely a probe that a udev rule has started.
+	 * going_down keeps out new ones.
+	 */
 	wait_event_interruptible_timeout(res->st.wait,
 					 drbd_find_dependent_reader(res) < 0, HZ);
 	volume = drbd_find_dependent_reader(res);

@@ -6,10 +6,10 @@
  * that are generated from Documentation/netlink/specs/drbd2.yaml. The handlers
  * therefore parse nests without a policy.
  *
- * A command that cannot be carried out fails with an errno and an extack with
- * its first message and the offending attribute. Otherwise the reply carries
- * the result of the state change, even if it was refused; clients must retry
- * after some of these results.
+ * A command that cannot be carried out fails with an errno. The extack usually
+ * has its first message, and often points at the offending attribute. Otherwise
+ * the reply carries the result of the state change, even if it was refused;
+ * clients must retry after some of these results.
  */
 
 #include <linux/capability.h>
@@ -132,7 +132,8 @@ static void drbd2_set_extack_msg(struct drbd_nl_request *req,
 	/* If space is short, drop the prefix rather than the message. */
 	if (length + strlen(text) >= sizeof(msg))
 		length = 0;
-	strscpy(msg + length, text, sizeof(msg) - length);
+	if (strscpy(msg + length, text, sizeof(msg) - length) < 0)
+		memcpy(msg + sizeof(msg) - 4, "...", 4);
 	GENL_SET_ERR_MSG_FMT(info, "%s", strim(msg));
 }
 
@@ -368,6 +369,7 @@ static int drbd2_get_parms(struct drbd_nl_request *req, struct genl_info *info,
 	if (!nest)
 		return DRBD_NO_ERROR;
 	attr = info->attrs[nest->attr];
+	/* No option in it is required, but LINBIT's driver demands the nest. */
 	if (!attr && req->op == DRBD_NL_NEW_PEER) {
 		NL_SET_ERR_ATTR_MISS(info->extack, NULL, nest->attr);
 		return drbd_nl_missing_attr(req, "net-conf");
@@ -523,7 +525,7 @@ static int drbd2_put_context(struct sk_buff *skb, int attr,
 	return 0;
 }
 
-/* Takes @attr because options have other numbers in dumps than in requests. */
+/* Takes @attr, as a nest of options has another number than in requests. */
 static int put_nest(struct sk_buff *skb, int attr,
 		    const struct drbd_nl_nest *nest, const void *from)
 {
@@ -907,8 +909,8 @@ DUMPIT(state)
 /*
  * The family "drbd2": attribute tables
  *
- * Attributes are numbered in the order in which the options were introduced,
- * which differs from the order in the structures.
+ * The arrays of option attributes are in the order of the option tables, which
+ * is not always that of the attribute numbers.
  */
 
 static_assert(DRBD_NAME_SIZE == DRBD2_RESOURCE_NAME_MAX);
@@ -1081,16 +1083,18 @@ static const struct drbd_nl_field attach_fields[] = {
 	PARM(ATTACH_PARMS_DISCARD_MY_DATA, FLAG, discard_my_data),
 };
 
-#define OPTIONS(name, number, set)					\
+#define OPTIONS(name, number, set, count)				\
+	static_assert(ARRAY_SIZE(name##_attrs) == (count));		\
 	const struct drbd_nl_nest drbd2_##name##_nest = {		\
 		.attr = DRBD2_A_##number, .max = DRBD2_A_##number##_MAX,	\
 		.options = &(set), .attrs = name##_attrs }
 
-OPTIONS(resource_opts, RESOURCE_OPTS, drbd_res_options);
-OPTIONS(disk_conf, DISK_CONF, drbd_disk_options);
-OPTIONS(net_conf, NET_CONF, drbd_net_options);
-OPTIONS(device_conf, DEVICE_CONF, drbd_device_options);
-OPTIONS(peer_device_conf, PEER_DEVICE_CONF, drbd_peer_device_options);
+OPTIONS(resource_opts, RESOURCE_OPTS, drbd_res_options, DRBD_NR_RES_OPTIONS);
+OPTIONS(disk_conf, DISK_CONF, drbd_disk_options, DRBD_NR_DISK_OPTIONS);
+OPTIONS(net_conf, NET_CONF, drbd_net_options, DRBD_NR_NET_OPTIONS);
+OPTIONS(device_conf, DEVICE_CONF, drbd_device_options, DRBD_NR_DEVICE_OPTIONS);
+OPTIONS(peer_device_conf, PEER_DEVICE_CONF, drbd_peer_device_options,
+	DRBD_NR_PEER_DEVICE_OPTIONS);
 
 #define PARMS(name, number)						\
 	const struct drbd_nl_nest drbd2_##name##_nest = {		\

@@ -496,9 +496,7 @@ static int find_by_addresses(struct drbd_v1_request *v1)
 			cmd->resource = res;
 			return DRBD_NO_ERROR;
 		}
-		commands->resource_dump(res, &v1->dump.resource);
 		commands->resource_put(res);
-		strscpy(v1->req->name, v1->dump.resource.state.name);
 	}
 	return drbd_cmd_invalid(cmd, "unknown connection");
 }
@@ -869,8 +867,9 @@ int drbd_v1_run(struct drbd_v1_request *v1, enum drbd_nl_op op)
 	if (op == DRBD_NL_NEW_RESOURCE)
 		return drbd_v1_new_resource(v1);
 	if (op == DRBD_NL_DEL_RESOURCE)
-		return drbd_v1_del_resource(v1);
-	if (op != DRBD_NL_DOWN)
+		return drbd_v1_serialized(v1, drbd_v1_del_resource);
+	/* A forced detach must get past a "down" that waits for the disk. */
+	if (op != DRBD_NL_DOWN && op != DRBD_NL_DETACH)
 		rv = v1->req->cmd.connection ? drbd_v1_add_peer(v1) :
 		     drbd_v1_serialized(v1, drbd_v1_add_peer);
 	if (rv != DRBD_NO_ERROR)

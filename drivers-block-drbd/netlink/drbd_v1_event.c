@@ -5,6 +5,7 @@
 
 #include "../meta/superblock_rules.h"
 #include "drbd_v1.h"
+#include "family.h"
 
 /* log2 of the sectors per bitmap bit in 8.4 */
 #define BIT_SECTORS_SHIFT	3
@@ -350,11 +351,7 @@ static u32 event_seq = 2, notification_seq = 2;
 
 static void drbd_v1_multicast(struct sk_buff *skb, int err)
 {
-	if (err)
-		nlmsg_free(skb);
-	else
-		genlmsg_multicast_allns(&drbd_v1_family, skb, 0,
-					DRBD_NLGRP_EVENTS);
+	drbd_nl_multicast(&drbd_v1_family, skb, err);
 }
 
 static void drbd_v1_send_event(const struct drbd_v1_view *view,
@@ -365,8 +362,10 @@ static void drbd_v1_send_event(const struct drbd_v1_view *view,
 	int err;
 
 	event_seq++;
-	if (!skb)
+	if (!skb) {
+		drbd_v1_multicast(NULL, -ENOMEM);
 		return;
+	}
 	header = drbd_genl_put(skb, &drbd_v1_family, event_seq, DRBD_ADM_EVENT,
 			       view->device->minor);
 	err = !header || drbd_v1_put_context(skb, view, true, true) ||
@@ -378,12 +377,13 @@ static void drbd_v1_send_notification(const struct drbd_v1_view *view,
 				      enum drbd_event_object object, u32 type)
 {
 	struct sk_buff *skb = genlmsg_new(GENLMSG_DEFAULT_SIZE, GFP_NOIO);
+	int err = -ENOMEM;
 
 	notification_seq++;
 	if (skb)
-		drbd_v1_multicast(skb,
-				  drbd_v1_put_notification(skb, view, object,
-							   notification_seq, type));
+		err = drbd_v1_put_notification(skb, view, object,
+					       notification_seq, type);
+	drbd_v1_multicast(skb, err);
 }
 
 static void drbd_v1_send_helper(const struct drbd_v1_view *view,
@@ -404,8 +404,10 @@ static void drbd_v1_send_helper(const struct drbd_v1_view *view,
 		drbd_v1_send_event(view, &reason);
 	notification_seq++;
 	skb = genlmsg_new(GENLMSG_DEFAULT_SIZE, GFP_NOIO);
-	if (!skb)
+	if (!skb) {
+		drbd_v1_multicast(NULL, -ENOMEM);
 		return;
+	}
 	strscpy(info.helper_name, helper->name);
 	info.helper_name_len = strlen(info.helper_name);
 	header = drbd_genl_put(skb, &drbd_v1_family, notification_seq,

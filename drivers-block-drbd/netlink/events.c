@@ -527,7 +527,6 @@ bool drbd_dump_resource(struct drbd_resource *res,
 {
 	memset(&dump->state, 0, sizeof(dump->state));
 	guard(mutex)(&res->conf);
-	/* Even for a deleted resource, the name is the dump's cursor. */
 	strscpy(dump->state.name, res->name);
 	if (!res->unlinked) {
 		spin_lock_irq(&res->st.lock);

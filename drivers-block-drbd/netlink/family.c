@@ -17,11 +17,12 @@
 #include "family.h"
 
 /*
- * May a dump contain secrets? Only if both the reading task and the opener of
- * the socket have CAP_SYS_ADMIN in the initial user namespace. A dump continues
- * in the context of the reader, which may be a setuid program that was handed
- * the socket. Unlike netlink_capable(), this does not trust a request with an
- * explicit destination either.
+ * May this part of a dump contain secrets? Only if both the current task and
+ * the opener of the socket have CAP_SYS_ADMIN in the initial user namespace.
+ * The task is the sender of the request or, for later parts, a caller of
+ * recvmsg(); it may be a setuid program that was handed the socket. Unlike
+ * netlink_capable(), this does not trust a request with an explicit destination
+ * either. Whoever reads the part from the socket later is not checked.
  */
 bool drbd_nl_may_dump_secrets(const struct netlink_callback *cb)
 {
@@ -280,7 +281,7 @@ static bool drbd_nl_next_object(struct drbd_nl_dump *dump,
 static bool drbd_nl_next_resource(struct drbd_nl_dump *dump)
 {
 	const struct drbd_commands *commands = dump->commands;
-	struct drbd_resource *resource, *again;
+	struct drbd_resource *resource;
 	bool found = false;
 
 	while (!found && !dump->filter) {
@@ -288,17 +289,6 @@ static bool drbd_nl_next_resource(struct drbd_nl_dump *dump)
 		if (!resource)
 			break;
 		found = commands->resource_dump(resource, &dump->res);
-		/*
-		 * If it was renamed meanwhile, continuing from its new name
-		 * could skip others; look again.
-		 */
-		again = commands->resource_next(dump->resource);
-		if (again == resource)
-			strscpy(dump->resource, dump->res.state.name);
-		else
-			found = false;
-		if (again)
-			commands->resource_put(again);
 		commands->resource_put(resource);
 	}
 	dump->volume = -1;
@@ -433,19 +423,40 @@ bool drbd_nl_has_listeners(void)
 	return false;
 }
 
+/*
+ * Send @skb to the one multicast group of @family in all network namespaces,
+ * and free it. With @err, the message could not be built and @skb may be NULL;
+ * listeners then get -ENOBUFS, as a gap would only show with the next event.
+ *
+ * genlmsg_multicast_allns() stops at the first namespace that reports an error,
+ * which any user can cause with NETLINK_BROADCAST_ERROR and a full socket.
+ */
+void drbd_nl_multicast(const struct genl_family *family, struct sk_buff *skb,
+		       int err)
+{
+	struct net *net;
+
+	rcu_read_lock();
+	for_each_net_rcu(net) {
+		if (err)
+			genl_set_err(family, net, 0, 0, -ENOBUFS);
+		else
+			genlmsg_multicast_netns(family, net, skb_get(skb), 0, 0,
+						GFP_ATOMIC);
+	}
+	rcu_read_unlock();
+	consume_skb(skb);
+}
+
 static void drbd_nl_send_event(const struct drbd_nl_dialect *dialect,
 			       const struct drbd_event *event, bool more)
 {
 	struct sk_buff *skb = nlmsg_new(NLMSG_GOODSIZE, GFP_NOIO);
+	int err = -ENOMEM;
 
-	if (!skb)
-		return;
-	if (dialect->put_event(skb, event, sequence, more)) {
-		nlmsg_free(skb);
-		return;
-	}
-	/* Having no listeners is not an error. */
-	genlmsg_multicast_allns(dialect->family, skb, 0, 0);
+	if (skb)
+		err = dialect->put_event(skb, event, sequence, more);
+	drbd_nl_multicast(dialect->family, skb, err);
 }
 
 static void drbd_nl_notify_one(const struct drbd_event *event, bool more)

@@ -32,6 +32,8 @@ extern struct drbd_nl_dialect drbd_nl_drbd_v2;
 
 int drbd_nl_register(struct drbd_nl_dialect *dialect);
 void drbd_nl_unregister(struct drbd_nl_dialect *dialect);
+void drbd_nl_multicast(const struct genl_family *family, struct sk_buff *skb,
+		       int err);
 
 /*
  * What a dump lists. DRBD_NL_DUMP_STATE lists objects of all types, from one

@@ -191,16 +191,17 @@ enum drbd_wire_verdict drbd_wire_negotiate(const struct drbd_wire_offer *own,
 					   struct drbd_wire_agreement *agreed)
 {
 	u32 peer_max = peer->version_max ?: peer->version_min;
+	u32 version = min(own->version_max, peer_max);
 
 	agreed->version = DRBD_WIRE_NO_VERSION;
 	agreed->features = 0;
 	if (own->version_max < peer->version_min ||
 	    own->version_min > peer_max || peer->version_min > peer_max)
 		return DRBD_WIRE_NO_COMMON_VERSION;
-	if (peer_max > DRBD_PROTO_84_MAX && peer_max < DRBD_PROTO_9_MIN)
+	if (version > DRBD_PROTO_84_MAX && version < DRBD_PROTO_9_MIN)
 		return DRBD_WIRE_PEER_9_TOO_OLD;
 
-	agreed->version = min(own->version_max, peer_max);
+	agreed->version = version;
 	agreed->features = own->features & peer->features;
 	if (!(agreed->features & DRBD_FF_WSAME))
 		agreed->features &= ~DRBD_FF_BM_BLOCK_SHIFT;

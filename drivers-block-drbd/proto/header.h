@@ -78,7 +78,7 @@ enum drbd_wire_feature {
 	DRBD_FF_RESYNC_WITHOUT_REPLICATION = 0x080,
 	/* bitmap blocks other than 4 KiB; needs DRBD_FF_WSAME for P_SIZES */
 	DRBD_FF_BM_BLOCK_SHIFT = 0x100,
-	/* P_PEER_DAGTAG during the handshake */
+	/* P_PEER_DAGTAG in the handshake, to reconcile after a lost Primary */
 	DRBD_FF_RECONCILE_RECONNECT = 0x200,
 	DRBD_FF_ALL = 0x3ff,
 };

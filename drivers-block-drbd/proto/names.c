@@ -115,7 +115,10 @@ const char *drbd_repl_name(enum drbd_repl repl)
 	return drbd_lookup_name(repl_names, ARRAY_SIZE(repl_names), repl);
 }
 
-/* 8.4 hides the states that a peer's disk has on its way to a resync. */
+/*
+ * Before a resync, 8.4 lowers the disk of the target to Consistent, and this
+ * driver to Outdated. A target that was Outdated before cannot be told apart.
+ */
 enum drbd_disk drbd_peer_disk_84(enum drbd_disk disk, enum drbd_repl repl)
 {
 	if (disk == DRBD_D_NEGOTIATING)

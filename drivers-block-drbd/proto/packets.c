@@ -179,7 +179,8 @@ static bool change_values_defined(struct drbd_wire_change change)
 /*
  * Convert a peer's request in place to the local point of view and DRBD 9
  * numbering. Returns DRBD_SS_NOT_SUPPORTED if the mask covers part of a field
- * or the local role, or if a value cannot be requested.
+ * or the local role, or if a role, conn or disk value cannot be requested. Of
+ * the single bits, all but AFTR_ISP and USER_ISP are ignored.
  */
 enum drbd_rv drbd_wire_change_from_peer(struct drbd_wire_change *change,
 					u32 version)
@@ -547,7 +548,10 @@ static const u8 predecessor[] = {
 	[DRBD_P_ZEROES] = DRBD_P_TRIM,
 };
 
-/* The packet to send on @link in place of the newest form @number */
+/*
+ * The packet to send on @link in place of the newest form @number. The caller
+ * has to know that @link has one of the forms.
+ */
 u32 drbd_wire_number_for(const struct drbd_wire_link *link, u32 number)
 {
 	const struct drbd_wire_packet *packet = drbd_wire_packet(number);

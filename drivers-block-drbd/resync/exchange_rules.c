@@ -360,9 +360,9 @@ unsigned int drbd_bm_xfer_saved(const struct drbd_bm_xfer *xfer)
  * A DRBD 9 target decides when a resync has ended. It announces that by sending
  * UUIDs with the source's generation. The packet can be lost with the
  * connection, so at the next handshake a source that still has a bitmap UUID
- * for a node of its own generation infers the end. Both sides must derive who
- * missed it from the exchanged values only; one that acted on newer knowledge
- * would wait for a bitmap that never comes.
+ * for a node of its own generation infers the end. Both sides must agree on who
+ * missed it, or one would wait for a bitmap that never comes. So they use the
+ * bitmap UUIDs and bit counts that they have exchanged, not the present ones.
  *
  * Third nodes use the same inference to track nodes that they are not connected
  * to.
@@ -386,15 +386,18 @@ static bool peer_has_generation(const struct drbd_uuid_peer *peer, u64 uuid)
 
 /*
  * Is @peer still behind @source, whose bitmap UUID for it is @tracked? It may
- * have reported a later generation to us since the source last saw it.
+ * have reported a later generation to us since the source last saw it. An
+ * ancestor that is a bitmap UUID of the source need not be in its history.
  */
 static bool peer_behind_source(const struct drbd_uuid_peer *peer,
 			       const struct drbd_peer_uuids *source,
 			       u64 tracked)
 {
-	return !peer->uuids ||
-	       drbd_uuid_equal(peer->uuids->current_uuid, tracked) ||
-	       drbd_uuid_in_history(source->history, peer->uuids->current_uuid);
+	u64 uuid = peer->uuids ? peer->uuids->current_uuid : tracked;
+
+	return drbd_uuid_equal(uuid, tracked) ||
+	       (!drbd_uuid_equal(uuid, source->current_uuid) &&
+		drbd_peer_has_uuid(source, uuid));
 }
 
 /* Is @uuid the local current UUID, or an ancestor of it? */
@@ -413,8 +416,9 @@ bool drbd_uuid_known(const struct drbd_uuids *ids, u64 uuid)
 /*
  * Has a diskless node exposed newer data (@seen) than this disk has?
  *
- * Such a node refuses a disk whose data is unrelated to its exposed UUID, so a
- * UUID that we do not know is a newer one.
+ * A UUID that we do not know counts as newer. It could also be diverged or
+ * unrelated, though such a node normally refuses the connection then. Outdating
+ * the disk is safe in any case: the next comparison with a disk finds that out.
  */
 bool drbd_uuid_is_behind(const struct drbd_uuids *ids, u64 seen)
 {
@@ -427,7 +431,9 @@ bool drbd_uuid_is_behind(const struct drbd_uuids *ids, u64 seen)
  * generation between our old one, @start, and the new one. The resync has set
  * the bits of all slots for the blocks that it wrote, which covers the changes
  * since that generation. But csums-alg skips a block that was changed and
- * changed back, and the node may have the content from in between.
+ * changed back, and the node may have the content from in between. Its own
+ * bitmap for us covers that block, unless it skipped it by checksum too. So
+ * @env->csums, the present configuration, is only a second line of defense.
  */
 static u64 slots_to_inherit(const struct drbd_uuids *ids,
 			    const struct drbd_uuid_env *env,
@@ -524,9 +530,9 @@ u64 drbd_uuid_resync_finished(struct drbd_uuids *ids,
  * Disks with the same current UUID can differ in the last writes of a Primary
  * that crashed or lost quorum or its connections. A resync within one
  * generation is about such writes, unless it repairs what online verify found.
- * A Primary and its neighbors set DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM for any
- * set bit (see drbd_uuid_own_flags()), so that flag only counts from a stable
- * Secondary.
+ * A Primary and its neighbors also set DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM for
+ * ordinary writes that the peer has missed (see drbd_uuid_own_flags()), so that
+ * flag only counts from a stable Secondary.
  */
 bool drbd_uuid_inherits_writes(const struct drbd_uuids *ids,
 			       const struct drbd_peer_uuids *source,
@@ -555,10 +561,11 @@ bool drbd_uuid_inherits_writes(const struct drbd_uuids *ids,
  * Primary has lost keeps the current UUID until the next request, but may lack
  * a write that failed on it and that the resync has brought here. Without a
  * Primary, any node may lack the last writes of the former one. If the resync
- * is known to have brought those, @env->owed keeps the bits. Otherwise they are
- * left to the source's bitmap. As a precaution, the bits for a connected good
- * disk stay too: the two nodes can read and compare those blocks (a "recheck"),
- * and from protocol 120 on resync the ones that differ.
+ * is known to have brought those, @env->owed keeps the bits. Otherwise the
+ * source still has its own bits for such writes, and ours can go. As a
+ * precaution, those for a connected disk that is at least Consistent stay too,
+ * but only from protocol 120 on: before that, no two-phase commit orders the
+ * resyncs of blocks that turn out to differ.
  */
 u64 drbd_uuid_obsolete(const struct drbd_uuids *ids,
 		       const struct drbd_uuid_env *env)
@@ -932,9 +939,7 @@ static bool node_mask_is_weak(const struct drbd_uuid_peer *peer)
 
 /*
  * Mask of the nodes that miss the writes of the connected Primaries, except
- * those that have become UpToDate since. Pass it to drbd_uuid_weak_sources()
- * when a Primary has connected (its role was unknown when its UUIDs arrived)
- * and when a resync as target starts.
+ * those that have become UpToDate since.
  */
 u64 drbd_uuid_reported_weak(const struct drbd_uuid_env *env)
 {

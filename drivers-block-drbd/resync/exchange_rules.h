@@ -1,11 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Bitmap exchange, and UUID updates at the end of a resync
- *
- * A transfer is unidirectional. The bitmap may be resized between two packets,
- * but not while one is built or merged. No bits may be cleared in a slot that
- * is being sent; those that are set meanwhile reach the peer by other packets.
- * Finding a run may scan the whole slot; do not hold a spinlock.
+ * Rules for what peers tell each other before a resync
  */
 #ifndef DRBD_EXCHANGE_RULES_H
 #define DRBD_EXCHANGE_RULES_H
@@ -15,6 +10,15 @@
 #include "../meta/bitmap_rules.h"
 #include "../meta/uuid_rules.h"
 #include "../state/resync_types.h"
+
+/*
+ * Bitmap exchange
+ *
+ * A transfer is unidirectional. The bitmap may be resized between two packets,
+ * but not while one is built or merged. No bits may be cleared in a slot that
+ * is being sent; those that are set meanwhile reach the peer by other packets.
+ * Finding a run may scan the whole slot; do not hold a spinlock.
+ */
 
 /* Maximum packet size, including the header */
 #define DRBD_BM_PACKET_MAX	4096

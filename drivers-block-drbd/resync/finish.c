@@ -383,9 +383,9 @@ static bool drbd_resync_finish_prepare(struct drbd_peer_device *pd,
 }
 
 /*
- * Try to finish as target, when all remaining bits, if any, have failed. If
- * that is not possible yet, the next tick retries. Runs in the resync work,
- * with a disk reference.
+ * Try to finish as target, when no bits are left or a block has failed. If that
+ * is not possible yet, the next tick retries. Runs in the resync work, with a
+ * disk reference.
  */
 void drbd_resync_finish_target(struct drbd_peer_device *pd)
 {
@@ -955,7 +955,11 @@ static bool drbd_in_sync_report_range(struct drbd_device *dev,
 		spin_unlock_irq(&dev->res->st.lock);
 		if (!nodes)
 			continue;
-		/* Peers will clear bits, so our data must be durable. */
+		/*
+		 * Peers will clear bits, so flush our data. If a crash loses a
+		 * block that is resynced after this flush, our own bit for it
+		 * is still on disk; see drbd_md_resync_peers().
+		 */
 		if (!*flushed && drbd_disk_flushes(&dev->disk_conf) &&
 		    drbd_data_flush(dev->backing)) {
 			drbd_handle_lost_cache(dev);

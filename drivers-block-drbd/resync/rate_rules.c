@@ -218,6 +218,7 @@ u64 drbd_resync_round_budget(u64 units)
 /*
  * Request size in bytes for a thin resync, or 0 for none. @configured is
  * rs-discard-granularity; the others are backing device limits in bytes.
+ * Requests are naturally aligned, so the result is a power of two.
  */
 u32 drbd_resync_discard_granularity(u32 configured, u32 granularity,
 				    u64 max_discard)
@@ -231,7 +232,7 @@ u32 drbd_resync_discard_granularity(u32 configured, u32 granularity,
 		    granularity, max_discard, (u64)DRBD_RESYNC_MAX_SIZE);
 	if (size < granularity && granularity % size)
 		return 0;
-	return size;
+	return 1U << (fls(size) - 1);
 }
 
 static u64 scan_nr_bits(const struct drbd_resync_scan *scan)
@@ -252,6 +253,12 @@ static u32 blocks_per_unit(const struct drbd_resync_scan *scan)
 	return 1U << (scan_unit_shift(scan) - scan->own_shift);
 }
 
+/* Size of a thin request in bytes, at least one unit; 0 if there are none */
+static u32 scan_granule(const struct drbd_resync_scan *scan)
+{
+	return round_up(scan->discard_granularity, 1U << scan_unit_shift(scan));
+}
+
 /* Number of units from @bit on that form one request */
 static u32 resync_request_units(const struct drbd_resync_scan *scan, u64 bit,
 				u64 budget)
@@ -266,8 +273,7 @@ static u32 resync_request_units(const struct drbd_resync_scan *scan, u64 bit,
 	limit = min(limit, scan->max_size >> shift);
 	limit = min_t(u64, limit,
 		      drbd_resync_round_budget(DIV_ROUND_UP_ULL(budget, k)));
-	if (!(scan->discard_granularity & (BIT(shift) - 1)))
-		limit = min_not_zero(limit, scan->discard_granularity >> shift);
+	limit = min_not_zero(limit, scan_granule(scan) >> shift);
 	end = min(bit + (u64)limit * k, scan_nr_bits(scan));
 	/* Skip the units that are all set; of the next, any bit will do. */
 	for (from = bit + k; from < end; from += k) {
@@ -310,16 +316,15 @@ bool drbd_resync_next_range(struct drbd_resync_scan *scan,
 	if (bit == tick->end && tick->left < tick->last_blocks)
 		return false;
 
-	/* A discard granule is requested whole, even beyond the budget. */
-	blocks = max_t(u32, tick->left,
-		       scan->discard_granularity >> scan->own_shift);
+	/* The budget does not cut a thin request short. */
+	blocks = max_t(u32, tick->left, scan_granule(scan) >> scan->own_shift);
 	blocks = resync_request_units(scan, bit, blocks) *
 		 blocks_per_unit(scan);
 	range->bit = bit;
 	range->sector = bit << shift;
 	range->size = min((u64)blocks << shift,
 			  scan->capacity - range->sector) << DRBD_SECTOR_SHIFT;
-	range->thin = range->size == scan->discard_granularity;
+	range->thin = range->size == scan_granule(scan);
 	scan->cursor = min(bit + blocks, bits);
 	tick->left -= blocks;
 	tick->requested += blocks;
@@ -638,7 +643,8 @@ static const struct drbd_progress_mark *old_mark(const struct drbd_progress *p)
 static const struct drbd_progress_mark *
 recent_mark(const struct drbd_progress *p)
 {
-	return &p->marks[(p->last + 7) % DRBD_PROGRESS_MARKS];
+	return &p->marks[(p->last + DRBD_PROGRESS_MARKS - 1) %
+			 DRBD_PROGRESS_MARKS];
 }
 
 static u64 sub_or_zero(u64 now, u64 then)

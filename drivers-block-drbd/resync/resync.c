@@ -355,7 +355,9 @@ static void drbd_resync_stop(struct drbd_peer_device *pd)
 	r->helper_busy = false;
 	r->end_seen = false;
 	r->was_source = false;
-	r->copied_old_data = false;
+	/* P_PEERS_IN_SYNC can name the peer while it is away, too. */
+	if (!(pd->dev->synced & drbd_node_mask(pd->conn->node_id)))
+		r->copied_old_data = false;
 	r->again = 0;
 	r->rx_open = false;
 	r->rx_done = false;

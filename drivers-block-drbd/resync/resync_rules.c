@@ -2,9 +2,9 @@
 /*
  * Rules for the course of a resync
  *
- * A source with a Primary neighbor gets writes that its target does not, and is
- * called unstable. A resync from only such sources reduces the work for the
- * next one, but does not yield a complete data generation.
+ * A source with a Primary neighbor is called unstable. Unless its target gets
+ * that Primary's writes too (drbd_sync_stable_source()), the resync reduces the
+ * work for the next one, but does not yield a complete data generation.
  */
 
 #include <linux/bug.h>
@@ -221,8 +221,9 @@ static bool rs_source_in_resync(const struct drbd_rs_source *source)
  * Accept a new request on the source; returns a mask of enum drbd_rs_action.
  *
  * Requests are cancelled during the bitmap exchange, as data could overtake
- * P_OUT_OF_SYNC. So are requests outside a resync: they may have overtaken the
- * P_STATE that announces it, and the target will ask again.
+ * P_OUT_OF_SYNC. Otherwise they fail without good data, unless the resync is
+ * paused. With good data, those outside a resync are cancelled: they may have
+ * overtaken the P_STATE that announces it, and the target will ask again.
  */
 int drbd_rs_source_accept(struct drbd_rs_request *req,
 			  const struct drbd_rs_source *source)
@@ -458,7 +459,8 @@ static void resync_finish_target(const struct drbd_resync_finish_input *in,
 	if (in->source_crashed)
 		result->flags |= DRBD_FINISH_INHERIT;
 	/*
-	 * Like the source, it has yet to pass on that Primary's last writes.
+	 * The source had crashed as a Primary. Like it, this disk has yet to
+	 * pass on the last writes from before that crash.
 	 * With two UpToDate disks, the state change would clear the flag again.
 	 */
 	if (in->peer_disk < DRBD_D_UP_TO_DATE && in->source_crashed)
@@ -525,7 +527,7 @@ void drbd_resync_finish(const struct drbd_resync_finish_input *in,
 /*
  * The sync target reports replication state @reported. @peer_disk is its
  * previous disk state. @starting: this node is about to become source without a
- * bitmap exchange.
+ * bitmap exchange, because both nodes have set the same bits by themselves.
  */
 enum drbd_target_report drbd_resync_target_reported(enum drbd_repl repl,
 						    enum drbd_disk peer_disk,

@@ -126,8 +126,8 @@ static void drbd_bitmap_send_slot(struct drbd_peer_device *pd, int slot)
 
 /*
  * Wait for a UUID comparison that may still be changing the peer's bitmap, and
- * would undo the start of the resync. No new one can do so, as the replication
- * state is already beyond Established.
+ * would undo the start of the resync. A new one leaves the bitmap alone once
+ * the replication state is beyond Established.
  */
 void drbd_wait_uuid_compare(struct drbd_peer_device *pd)
 {
@@ -174,7 +174,8 @@ static int drbd_bitmap_merge_packet(struct drbd_peer_device *pd,
 	int rv;
 
 	if (!READ_ONCE(r->rx_open)) {
-		drbd_wait_uuid_compare(pd);
+		/* Wait for a UUID comparison; later ones see @rx_open. */
+		guard(mutex)(&pd->compare);
 		drbd_bm_rx_start(&r->rx, &pd->dev->bm.layout,
 				 drbd_bitmap_header_size(pd->conn));
 		WRITE_ONCE(r->rx_open, true);
@@ -328,8 +329,10 @@ int drbd_receive_bitmap(struct drbd_connection *conn,
 	    wait_event_interruptible(dev->res->st.wait,
 				     drbd_bitmap_may_receive(pd)))
 		return -EINTR;
-	if (!drbd_get_ldev(dev))
+	if (!drbd_get_ldev(dev)) {
+		WRITE_ONCE(pd->resync.rx_open, false);
 		return 0;
+	}
 	slot = READ_ONCE(dev->uuids.slots[pd->conn->node_id].bitmap_index);
 	if (slot >= 0)
 		rv = drbd_bitmap_merge_packet(pd, p, slot);
@@ -463,7 +466,13 @@ void drbd_abort_weak_resyncs(struct drbd_device *dev, u64 weak)
 	drbd_change_end(&chg);
 }
 
-/* Note who shares the data that @pd replaces; see drbd_in_sync_credible(). */
+/*
+ * Note who shares the data that @pd replaces; see drbd_in_sync_credible().
+ * That includes a crashed Primary that was our source. If @pd has not noticed
+ * the crash, it has no bits for that node although their last writes differ,
+ * and would have us clear those that its resync sets. Without a crash, @pd
+ * normally learns from the peer acks which writes differ.
+ */
 void drbd_resync_stop_being_source(struct drbd_peer_device *pd)
 {
 	struct drbd_device *dev = pd->dev;
@@ -565,7 +574,9 @@ bool drbd_resync_check_grow_source(struct drbd_peer_device *pd)
 /*
  * A resync from a weak node is aborted as soon as it has made the disk
  * Inconsistent, and this may be the only disk of its generation. So do not
- * start one from older data.
+ * start one from older data. The source can be older if it chose the resync
+ * while our UUIDs were equal, and we adopted a new one from a diskless Primary
+ * before we learned of that. A new handshake makes us the source.
  */
 static noinline_for_stack bool
 drbd_source_is_futile(struct drbd_peer_device *pd)

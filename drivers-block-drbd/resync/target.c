@@ -1081,9 +1081,9 @@ static enum drbd_merge_reply drbd_rs_merge_class(const struct drbd_rs *rs)
 }
 
 /*
- * Merge held requests; a range also ends at @cut, if not NULL. Replies can
- * arrive in any order, so stop at the first missing one: a range after it could
- * still grow at its start.
+ * Merge held requests. If @cut is not NULL, all up to that one are submitted.
+ * Replies can arrive in any order, so otherwise stop at the first missing one:
+ * a range after it could still grow at its start.
  */
 static void drbd_rs_merge_up_to(struct drbd_peer_device *pd,
 				const struct drbd_rs *cut)
@@ -1113,6 +1113,8 @@ static void drbd_rs_merge_up_to(struct drbd_peer_device *pd,
 			rs == cut ||
 			(r->no_more && list_is_last(&rs->entry, &r->targets));
 
+		if (cut && answer == DRBD_MERGE_NONE)
+			answer = DRBD_MERGE_DATA;
 		if (!merge.nr)
 			first = rs;
 		verdict = drbd_resync_merge_discard(&merge, rs->iv.first,
@@ -1126,6 +1128,8 @@ static void drbd_rs_merge_up_to(struct drbd_peer_device *pd,
 			continue;
 		if (answer == DRBD_MERGE_NONE)
 			break;
+		if (rs == cut)
+			cut = NULL;
 		rs = list_next_entry(rs, entry);
 	}
 	r->open_first = first;
@@ -1145,6 +1149,9 @@ void drbd_rs_merge(struct drbd_peer_device *pd)
  * Submit discards that have been held for too long, as writes on both nodes
  * wait for them. Prefer ending on a chunk boundary: a partial chunk must be
  * zeroed, which allocates it on a thin volume.
+ *
+ * HOLD_ALL also applies behind an unanswered request. On the source, that one
+ * may wait for a write that spans both ranges, and so waits for the held one.
  */
 void drbd_rs_discard_old(struct drbd_peer_device *pd)
 {
@@ -1160,7 +1167,7 @@ void drbd_rs_discard_old(struct drbd_peer_device *pd)
 		return;
 	all = time_after(jiffies, r->held_since + HOLD_ALL);
 	list_for_each_entry(rs, &r->targets, entry) {
-		if (drbd_rs_merge_class(rs) == DRBD_MERGE_NONE)
+		if (!all && drbd_rs_merge_class(rs) == DRBD_MERGE_NONE)
 			break;
 		div_u64_rem(rs->iv.first + (rs->bytes >> SECTOR_SHIFT), chunk,
 			    &within);

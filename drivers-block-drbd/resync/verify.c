@@ -881,7 +881,10 @@ static void drbd_recheck_apply_result(struct drbd_rs *rs, bool equal)
 		drbd_bm_mark_partial_nodes(dev, drbd_node_mask(node));
 }
 
-/* Is this disk about to become the peer's target, for a grown area? */
+/*
+ * Is this disk about to become the peer's target without a bitmap exchange? In
+ * state Established, the only one that allows a recheck, that is a grown area.
+ */
 static bool drbd_recheck_is_probe(struct drbd_peer_device *pd)
 {
 	return pd->resync.start_direct && pd->resync.start_target;
@@ -1087,11 +1090,19 @@ void drbd_recheck_work(struct drbd_peer_device *pd)
 		drbd_warn(pd, "is UpToDate, but marked blocks differ\n");
 		queue_delayed_work(drbd_wait_wq, &dev->ask_work, 0);
 		/*
-		 * The resync needs equal UUIDs, but a peer that was about to be
-		 * our source has ignored our new one.
+		 * That resync needs equal UUIDs. Ours changes with a resync
+		 * from a third node, and we then offer a comparison by
+		 * DRBD_UUID_FLAG_GOT_STABLE. A peer ignores that unless it is
+		 * Established, as when it is about to be our source. Offer it
+		 * again: it starts an ordinary resync from the newer disk.
+		 *
+		 * Before protocol 120, a comparison is also the only way to
+		 * start a resync of just the marked blocks.
 		 */
 		if (!drbd_uuid_equal(pd->uuids.current_uuid,
-				     dev->uuids.current_uuid)) {
+				     dev->uuids.current_uuid) ||
+		    (pd->conn->link.version < 120 &&
+		     !drbd_conn_is_84(pd->conn))) {
 			pd->resync.todo |= DRBD_RESYNC_COMPARE;
 			drbd_resync_kick(pd, 0);
 		}

@@ -9,8 +9,9 @@
  *
  * If the snapshot cannot be allocated, the change goes to &drbd_states.spare,
  * and later changes are merged into it until the worker picks it up. Their
- * effects are still recorded change by change, so none is lost; only the log,
- * netlink events and peers miss the intermediate states.
+ * effects are still recorded change by change, but they run with the merged
+ * snapshot, so the log, netlink events and peers miss the intermediate states.
+ * If the list fills up, only the last of several equal effects is kept.
  */
 
 #include <linux/slab.h>
@@ -618,6 +619,8 @@ static void drbd_state_extend_snapshot(struct drbd_state_vector *to,
 /*
  * Drop duplicate effects, except DRBD_DO_PUT_DISK: each drops one reference.
  * Those are bounded, as a disk cannot be detached again before its put has run.
+ * A metadata write may thus end up behind the put. That is harmless: whoever
+ * releases the disk has to write bitmap and superblock once more anyway.
  */
 static void effects_drop_repeated(struct drbd_effects *list)
 {

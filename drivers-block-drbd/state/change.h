@@ -41,7 +41,7 @@ struct drbd_state_work;
  *   Also called after an object was added or removed.
  * @now: run an effect that must be atomic with the change, before the commit
  * @later: run a deferred effect; @snap has the state before and after the
- *   change
+ *   change, or all changes that were merged for lack of memory
  * @begin_later: optional; called before the first @later of a change with its
  *   DRBD_CHG_* flags and &drbd_change.cause
  *

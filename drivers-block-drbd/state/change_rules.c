@@ -3,16 +3,11 @@
  * Rules that complete or check a state change
  *
  * A state change request only names the event, e.g. a lost connection. Its
- * consequences (outdating a disk, pausing a resync, suspending I/O) are all
- * derived here, so that they do not depend on who noticed the event. A rule may
- * also cancel a request that no longer makes sense.
+ * consequences are derived here, so that they do not depend on who noticed it.
+ * A rule may also cancel a request that no longer makes sense.
  *
  * Each rule is a function. Tables define their order, and a rule sees the
- * results of earlier ones. A rule is applied to all devices and peers before
- * the next one, so the order of the peers only matters within a rule.
- *
- * The caller computes quorum between drbd_state_sanitize() and
- * drbd_state_sanitize_io().
+ * results of earlier ones for all devices and peers.
  */
 
 #include <linux/array_size.h>
@@ -145,7 +140,10 @@ static enum drbd_disk negotiated_disk(const struct rule_ctx *at)
 		    at->dev->exposed_uuid &&
 		    !drbd_uuid_equal(at->dev->current_uuid,
 				     at->dev->exposed_uuid);
-	/* We have started a generation since the peers sent their UUIDs. */
+	/*
+	 * We began a generation during the attach, so it has no writes yet. A
+	 * source must stay UpToDate, as its target is about to be Inconsistent.
+	 */
 	if (up_to_date && unexposed && !source)
 		return DRBD_D_OUTDATED;
 	/* In sync with a peer, but that peer may lag behind a Primary. */
@@ -340,8 +338,9 @@ static void update_source_pause(const struct rule_ctx *at)
 }
 
 /*
- * A full resync invalidates the disk, which makes it a target of all peers. Not
- * of those with a worse disk, which could take it back to an older generation.
+ * A full resync sets the bits for all peers, so any can take over as source. It
+ * stays Established, and just answers requests. Not a peer with a worse disk,
+ * which could take this one back to an older generation.
  */
 static void pause_other_peers(const struct rule_ctx *at)
 {
@@ -425,8 +424,10 @@ static bool peer_attached_same_uuid(const struct rule_ctx *at)
 }
 
 /*
- * Does another UpToDate peer have data that this disk lacks? Even with an equal
- * UUID, a resync from a node that lost the Primary may have undone its writes.
+ * Does another UpToDate peer have data that this disk lacks? A sync target sets
+ * the bit of each block that it receives for all other peers. If its source had
+ * lost the Primary, that block may have replaced a write of the Primary. So our
+ * bits for a Primary count even if the UUIDs are equal.
  */
 static bool misses_writes(const struct rule_ctx *at)
 {
@@ -449,10 +450,9 @@ static bool misses_writes(const struct rule_ctx *at)
 
 /*
  * An Outdated disk with the same data as a stable peer takes that peer's disk
- * state. On connect, leftover bitmap bits are meaningless (otherwise there
- * would be a resync); later they do mean missing data. Even an UpToDate peer
- * may be unaware of a generation that a diskless Primary has started.
- *
+ * state. On connect, the UUID comparison has weighed the bits and found no need
+ * for a resync; later they mean missing data. Even an UpToDate peer may be
+ * unaware of a generation that a diskless Primary has started.
  * It does not become Consistent while a Primary is connected: a Primary sends
  * P_OUT_OF_SYNC to an Outdated disk, but nothing to a Consistent one.
  */
@@ -538,9 +538,10 @@ static void settle_consistent(const struct rule_ctx *at)
 	if (at->dev->new.disk != DRBD_D_CONSISTENT)
 		return;
 	if (((pd->old.repl < DRBD_R_ESTABLISHED || peer_disk_returns(at)) &&
-	     pd->new.repl >= DRBD_R_ESTABLISHED &&
+	     pd->new.repl >= DRBD_R_ESTABLISHED && !primary_differs(at) &&
 	     drbd_state_may_be_up_to_date(at->s, at->d)) ||
 	    (pd->new.disk == DRBD_D_UP_TO_DATE && pd->stable &&
+	     !drbd_state_foreign_primary(at->s, at->d) &&
 	     (pd->old.disk == DRBD_D_CONSISTENT ||
 	      peer_attached_same_uuid(at))) ||
 	    joins_primary(at))
@@ -578,7 +579,6 @@ static void keep_disk_fenced(const struct rule_ctx *at)
 		at->dev->new.disk = DRBD_D_OUTDATED;
 }
 
-/* got_stable applies to one state change only. */
 static void consume_got_stable(const struct rule_ctx *at)
 {
 	at->pd->new.got_stable = false;
@@ -596,9 +596,9 @@ static bool outdated_beside_primary(const struct rule_ctx *at)
 
 	for (c = 0; c < at->s->nconn; c++) {
 		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
-		bool diverged = pd->new.disk == DRBD_D_DISKLESS &&
-				!drbd_uuid_equal(pd->current_uuid,
-						 at->dev->current_uuid);
+		u64 uuid = pd->current_uuid;
+		bool diverged = pd->new.disk == DRBD_D_DISKLESS && uuid &&
+				!drbd_uuid_equal(uuid, at->dev->current_uuid);
 
 		if (at->s->conn[c].old.peer_role == DRBD_ROLE_PRIMARY &&
 		    (pd->new.disk == DRBD_D_UP_TO_DATE || diverged))
@@ -650,8 +650,7 @@ static bool reads_from_peers(const struct rule_ctx *at)
 
 /*
  * A node that reads from its peers must not go back to other data than it has
- * exposed. Treat a peer with another current UUID as merely Consistent, so that
- * it gets neither reads nor writes.
+ * exposed. So a peer with another UUID counts as Consistent, and gets no I/O.
  */
 static void distrust_peer(const struct rule_ctx *at)
 {
@@ -664,7 +663,8 @@ static void distrust_peer(const struct rule_ctx *at)
 	/* A Secondary follows newer data, see distrust_older_peer(). */
 	if (at->s->new.role == DRBD_ROLE_SECONDARY && pd->has_exposed)
 		return;
-	if (at->conn->features & DRBD_STATE_FF_RS_SKIP_UUID) {
+	if (at->conn->features & DRBD_STATE_FF_RS_SKIP_UUID ||
+	    drbd_state_peer_missed_uuid(at->s, at->d, at->c)) {
 		if (pd->old.disk == DRBD_D_UP_TO_DATE || !at->dev->exposed_uuid)
 			return;
 	} else if (pd->old.disk != DRBD_D_UNKNOWN ||
@@ -701,7 +701,7 @@ static void set_peer_replication(const struct rule_ctx *at)
 		at->pd->new.peer_replication = at->pd->peer_replicate_next;
 }
 
-/* Must mirror the peer's set_peer_replication(). */
+/* The first condition must mirror the peer's set_peer_replication(). */
 static void set_replication(const struct rule_ctx *at)
 {
 	struct drbd_state_pd *pd = at->pd;
@@ -733,7 +733,7 @@ static void set_replication(const struct rule_ctx *at)
 
 /*
  * Apply P_ENABLE_REPLICATION. It can arrive before this node has started as the
- * source, and set_replication() must not override it then.
+ * source. set_replication() may then turn replication on, but not off again.
  */
 void drbd_state_want_replication(struct drbd_state_pd *pd, bool enable)
 {
@@ -976,8 +976,8 @@ void drbd_state_sanitize_io(struct drbd_state_vector *s, unsigned int flags)
  * lost connection. Most only reject a change that makes things worse, so an
  * existing problem does not block an unrelated request.
  *
- * The order of the rules is ABI: the first failing rule determines the error
- * code, and user space reacts differently to each.
+ * For each object, the order of the rules is ABI: the first failing rule
+ * determines the error code, and user space reacts differently to each.
  */
 
 /* Apply the hard rules to a sanitized state. */
@@ -1085,11 +1085,11 @@ static enum drbd_rv check_disk_in_handshake(const struct check_ctx *at)
 {
 	enum drbd_disk old = at->dev->old.disk, new = at->dev->new.disk;
 
-	/* The handshake must compare the disk that the peer was told about. */
+	/* The peer must compare the disk it was told of, unless that fails. */
 	if (any_handshake_running(at->s) &&
 	    ((old < DRBD_D_ATTACHING && new == DRBD_D_ATTACHING) ||
 	     (old == DRBD_D_ATTACHING && new >= DRBD_D_NEGOTIATING) ||
-	     (old > DRBD_D_DETACHING && new == DRBD_D_DETACHING)))
+	     (old > DRBD_D_NEGOTIATING && new == DRBD_D_DETACHING)))
 		return DRBD_SS_IN_TRANSIENT_STATE;
 	return DRBD_SS_SUCCESS;
 }

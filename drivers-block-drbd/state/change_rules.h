@@ -77,9 +77,7 @@ void drbd_state_cluster_wide(const struct drbd_state_vector *s,
 
 /*
  * Actions that a state change triggers. Those up to DRBD_DO_RELEASE_UUIDS are
- * immediate.
- * The rest are deferred. So is DRBD_DO_PRIMARY_RESUME_TWOPC, and
- * DRBD_DO_LOST_PEER_TWOPC can be either.
+ * immediate, unless noted otherwise. Any that follow it are deferred.
  */
 enum drbd_effect_kind {
 	/*
@@ -117,7 +115,10 @@ enum drbd_effect_kind {
 	DRBD_DO_VERIFY_ENDED,
 	/* restart the speed statistics and the search for set bits */
 	DRBD_DO_RESYNC_RESUMED,
-	/* keep the pause out of the speed statistics */
+	/*
+	 * keep the pause out of the speed statistics; have resync_active
+	 * cleared once no reply is outstanding, which may be at once
+	 */
 	DRBD_DO_RESYNC_PAUSED,
 	/* initialize the counters from the bitmap weight */
 	DRBD_DO_RESYNC_INIT,
@@ -146,7 +147,10 @@ enum drbd_effect_kind {
 	DRBD_DO_TL_RESTART,
 	/* schedule the empty "lost-peer" transaction */
 	DRBD_DO_LOST_PEER_TWOPC,
-	/* schedule "primary-resume", whose success clears resume_held */
+	/*
+	 * schedule "primary-resume", whose success clears resume_held; this is
+	 * always deferred, and DRBD_DO_LOST_PEER_TWOPC sometimes is
+	 */
 	DRBD_DO_PRIMARY_RESUME_TWOPC,
 	DRBD_DO_RELEASE_UUIDS,	/* a connect is over: UUIDs may change again */
 	/*

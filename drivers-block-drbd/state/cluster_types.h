@@ -119,7 +119,7 @@ struct drbd_twopc_votes {
 	/* those of @asked that agreed, or sent the same PREPARE themselves */
 	u64 yes;
 	u64 no;			/* those of @asked that refused */
-	u64 retry; /* those of @asked that are busy, or were lost */
+	u64 retry; /* nodes that are busy, were lost, or could not be asked */
 	bool own_failed;	/* this node refuses, as a participant */
 	bool local_abort;	/* this node, as the initiator, has to abort */
 	/* this node is an endpoint of a connect, so its handshake counts */
@@ -186,8 +186,8 @@ struct drbd_twopc {
  * @DRBD_TWOPC_SIZE: determine the new size, then call drbd_twopc_size_done()
  * @DRBD_TWOPC_IN_DOUBT: the resize @msg may have been committed elsewhere
  * @DRBD_TWOPC_WRITE_BITMAP: peer @node is being demoted; write the bitmap first
- * @DRBD_TWOPC_APPLY: change the state as in &struct drbd_twopc_apply, then call
- *	drbd_twopc_applied()
+ * @DRBD_TWOPC_APPLY: make the change in @msg and those in
+ *	&struct drbd_twopc_apply, then call drbd_twopc_applied()
  * @DRBD_TWOPC_START_TIMER: (re)start @timer with @ms; on expiry call
  *	drbd_twopc_expired()
  * @DRBD_TWOPC_STOP_TIMER: stop @timer
@@ -255,9 +255,18 @@ struct drbd_twopc_apply {
 	 */
 	u64 departed;
 	bool recalc; /* recompute quorum even if nothing else changes */
-	/* outdate the local disks, because of a @far_primary */
+	/*
+	 * outdate the local disks, because of a @far_primary. The caller has to
+	 * remember that: a resync from a neighbor must not make them UpToDate
+	 * again while they miss the writes of that Primary.
+	 */
 	bool outdate;
-	bool far_primary; /* a Primary is no neighbor; if weak, we stay so */
+	/*
+	 * a Primary with data was not our neighbor when it voted, whether or
+	 * not that outdates us now. If false, the caller forgets an earlier
+	 * @outdate, except in a resize, which does not look for such Primaries.
+	 */
+	bool far_primary;
 	/*
 	 * our empty transaction has found no reason to outdate: make Consistent
 	 * disks UpToDate, unless they wait for a reconciliation resync

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Lookup and references of connections and peer devices
+ * Lookup and references of the objects that represent a peer
  */
 
 #include <linux/rcupdate.h>

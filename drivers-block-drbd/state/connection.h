@@ -125,7 +125,7 @@ struct drbd_incoming {
 	u32 pages;		/* pages held by them */
 	u32 active;		/* those started and not yet acknowledged */
 	u32 cold;		/* those of @active with drbd_peer_req.cold */
-	struct list_head held;	/* writes that wait for an earlier epoch */
+	struct list_head held;	/* writes that may not be started yet */
 	struct list_head ready;	/* writes to be submitted */
 	u32 discarding;		/* discards that have a work item */
 	struct list_head discards; /* queued beyond DRBD_MAX_DISCARDS */
@@ -182,20 +182,21 @@ struct drbd_ack_batch {
 };
 
 /*
- * Send side state of a connection. Protected by the state lock unless noted
- * otherwise.
+ * Send side state of a connection. What the I/O path uses of it is protected by
+ * the state lock unless noted otherwise.
  */
 struct drbd_outgoing {
-	bool up; /* set after authentication, until cleanup */
+	/* set after authentication, until cleanup; also read locklessly */
+	bool up;
 	/*
 	 * encoded packets that precede anything else on the data stream; only
 	 * removed under the data stream lock
 	 */
 	struct list_head backlog;
 	unsigned int nr_backlog;
-	/* data stream jobs; sent ahead of the transfer log */
+	/* data stream jobs; @work runs them first */
 	struct list_head jobs;
-	struct kthread_work work;	/* sends @jobs and the transfer log */
+	struct kthread_work work;	/* sends on the data stream */
 	struct kthread_worker *sender;	/* thread that runs @work */
 	/* held by @work, or by a submitter that sends in its place */
 	struct mutex sending;
@@ -243,7 +244,11 @@ struct drbd_incoming_device {
 	atomic_t seq;
 	u32 seen;	/* highest one received; under the state lock */
 	u32 unacked;	/* requests to answer; under the state lock */
-	bool unflushed;	/* the cache of the disk may hold writes of the peer */
+	/*
+	 * the cache of the disk may hold writes of the peer; set under the
+	 * state lock, and cleared without it while no write can start
+	 */
+	bool unflushed;
 };
 
 /* Online verify state of a peer device. Protected by the state lock. */
@@ -377,7 +382,7 @@ struct drbd_resync {
 	u64 start_uuid;		/* our current UUID at the start */
 	/* time of the last bitmap writeout, in jiffies */
 	unsigned long written;
-	/* position in the peer's bitmap; private to the receiver */
+	/* position in the peer's bitmap; the receiver resets it if !@rx_open */
 	struct drbd_bm_xfer rx;
 	bool rx_open; /* part of the peer's bitmap has been received */
 	/* all of it has been received, the resync has not started */
@@ -414,7 +419,7 @@ struct drbd_resync {
  *   lock
  * @receiver_done: completed when @receiver exits
  * @link: negotiated protocol parameters.
- *   The receiver sets version and features before @out is up.
+ *   Version and features are set before the peer is authenticated.
  * @ping_work: sends P_PING
  * @pong_work: sends P_PING_ACK
  * @probe_work: pings the peer unless it replies to a PREPARE first
@@ -422,17 +427,17 @@ struct drbd_resync {
  * @pings_sent: @pings_wanted when the last P_PING was sent
  * @pings: @pings_sent when the last P_PING_ACK was received
  * @ping_until: deadline for the outstanding P_PING_ACK, in jiffies
- * @wait: woken when @pings changes, the backlog of @out has been sent, or the
- *   connection goes down
+ * @wait: for events of this connection, such as a change of @pings or the loss
+ *   of the peer
  * @buffer: receive buffer of the data stream, DRBD_WIRE_BUFFER_SIZE bytes
  * @read_ahead: of the data stream; private to the receiver
  * @control: partially received control stream packet
  * @control_len: valid bytes in @control
- * @reconcile: gaps is private to the receiver, the rest is under the state lock
+ * @reconcile: gaps is private to the receiver; the rest is written under the
+ *   state lock
  * @hs: handshake result; written under &drbd_cluster.mutex or the state lock
  * @handshakes: handshake attempts since the last Connected or "connect"
- * @connect_work: initiates the connect transaction.
- *   With an 8.4 peer, it runs drbd_84_check_attach() instead.
+ * @connect_work: initiates the connect transaction with a DRBD 9 peer
  * @fence_work: fences the peer after it was lost
  * @connects: number of committed connects; protected by the state lock
  * @fenced: @connects when fencing was last considered; protected by the state
@@ -444,7 +449,8 @@ struct drbd_resync {
  * @integrity: data-integrity-alg for received data, or NULL; valid from the
  *   handshake until cleanup
  * @algs: csums-alg and verify-alg
- * @flush: jobs that answer and forward the peer's P_FLUSH_REQUESTS
+ * @flush: jobs that answer the peer's P_FLUSH_REQUESTS, and forward those of
+ *   other targets to it
  * @peer_devices: &struct drbd_peer_device by volume number
  * @receiver_pid: pid of @receiver, or 0
  * @debugfs: debugfs directory
@@ -525,7 +531,8 @@ struct drbd_connection {
  * @last_conn: connection or replication state in the last P_STATE received
  * @reannounced: P_SYNC_PARAM came since that P_STATE, while not Off
  * @sizes: last P_SIZES received from the peer
- * @sizes_valid: @sizes was received on this connection
+ * @sizes_valid: @sizes was received on this connection; an attach reads both
+ *   without the lock
  * @sizes_asked: drbd_resize_ask_84() waits for the reply to its P_SIZES
  * @told_d_size: d_size of the last P_SIZES sent
  * @told_c_size: c_size of the last P_SIZES sent

@@ -157,7 +157,8 @@ struct drbd_read_counters {
  * @forgotten: nodes whose slot was released; their disk may have been replaced,
  *   so ignore them in peer acks until they resync from us or are in sync [S]
  * @doubted: disconnected nodes that a third node may have made UpToDate without
- *   our knowledge; quorum does not rely on them being Outdated [S]
+ *   our knowledge; quorum does not rely on them being Outdated, if they are
+ *   configured peers [S]
  * @settled: peers to which our UUIDs claim newer data, so that a comparison
  *   starts a resync although the current UUIDs are equal [S]
  * @ask_work: requests a resync that neither side has started

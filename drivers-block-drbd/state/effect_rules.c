@@ -75,7 +75,11 @@ static void stage_metadata(struct drbd_state_vector *s, unsigned int d,
 	unsigned int c;
 	u32 md;
 
-	/* Only the change that starts a detach tells whether it is forced. */
+	/*
+	 * Only the change that starts a detach tells whether it is forced. A
+	 * failed attach may count as such, although the disk got no write. That
+	 * errs on the safe side: the disk may become Outdated, or be resynced.
+	 */
 	if (dev->new.disk != DRBD_D_DETACHING)
 		dev->new.forced_detach = false;
 	else if (dev->old.disk != DRBD_D_DETACHING)
@@ -107,7 +111,7 @@ static bool lost_peer_data(const struct drbd_state_pd *pd)
 		pd->new.disk == DRBD_D_UNKNOWN);
 }
 
-/* A peer connects without good data, and has no bitmap UUID yet. */
+/* A peer without a bitmap UUID connects without good data, or is fenced. */
 static bool returns_without_data(const struct drbd_state_pd *pd)
 {
 	return pd->old.disk == DRBD_D_UNKNOWN && !pd->bitmap_uuid &&
@@ -286,8 +290,8 @@ static void stage_dev(struct drbd_state_vector *s, unsigned int d,
 /*
  * A node that stays Primary created the latest data generation itself. The UUID
  * last reported by a peer that stayed connected may predate it. With a second
- * Primary, that UUID may also be newer. It is not if the peer lacks the exposed
- * UUID (@pd->lags) and that is the one of the local disk.
+ * Primary, that UUID may also be newer, unless the peer lacks the exposed UUID
+ * (@pd->lags) and the local disk has it.
  */
 static bool peer_uuid_may_be_stale(const struct drbd_state_vector *s,
 				   unsigned int d, unsigned int c)
@@ -304,7 +308,7 @@ static bool peer_uuid_may_be_stale(const struct drbd_state_vector *s,
 	       drbd_state_has_good_data(s, d, DRBD_OLD);
 }
 
-/* UUID of the data that applications see, 0 if none is accessible */
+/* The UUID to expose; 0 if no UpToDate disk has one that may be adopted */
 static u64 exposable_uuid(const struct drbd_state_vector *s, unsigned int d)
 {
 	unsigned int c;
@@ -572,7 +576,8 @@ static bool primary_returns(const struct drbd_state_vector *s)
 
 /*
  * Once the last reconciliation resync has ended or become unnecessary, a
- * "lost-peer" two-phase commit can make the Consistent disks UpToDate.
+ * "lost-peer" two-phase commit can make the Consistent disks UpToDate. The
+ * source has all the writes, so it only waits for the resync to start.
  */
 static void stage_reconciliation(struct drbd_state_vector *s,
 				 struct drbd_effects *list)
@@ -780,11 +785,18 @@ static bool peer_established(const struct drbd_state_pd *pd)
 }
 
 /*
- * The UUIDs are equal, and the comparison has started no resync. The effect
- * keeps the bits, which a reconciliation may yet need, unless the whole slot is
- * known to mark no write: only online verify has set bits in it, or the peer is
- * known to have got the data from another node. That is noted for each slot, in
- * memory, until the next bit is set. After an attach, all bits count as writes.
+ * The UUIDs are equal, and the comparison has started no resync. LINBIT's
+ * driver then clears the slot. This one keeps bits that may mark writes, as a
+ * reconciliation may yet need them, and only drops two kinds:
+ * - Those for a peer whose UUIDs have shown that it was resynced from a third
+ *   node. They mark no difference, and would only inflate the next resync.
+ * - The findings of an online verify. They do not tell which disk is right, so
+ *   the next resync could copy the bad block over the good one.
+ * The code that carries out the effect knows the kind of bits in each slot.
+ *
+ * This is done on connect, and if the peer has attached without a two-phase
+ * commit, as when both nodes attach at once. Its disk is then never Negotiating
+ * here, but goes from Diskless to the result. Other attaches keep the slot.
  */
 static void after_clear_bitmap(const struct after_ctx *at)
 {
@@ -981,8 +993,8 @@ static bool must_send_state(const struct after_ctx *at)
 	if (any_ends_as_target(at) || any_repl_ends(at, DRBD_R_VERIFY_S))
 		return true;
 	/*
-	 * Peers learn of an attach only when it has succeeded, and of a disk
-	 * that is forced to UpToDate from the two-phase commit.
+	 * Attaching is not announced. Peers learn of a disk that is forced to
+	 * UpToDate from the two-phase commit.
 	 */
 	if (dev->old.disk != dev->new.disk &&
 	    dev->new.disk != DRBD_D_ATTACHING &&
@@ -992,7 +1004,7 @@ static bool must_send_state(const struct after_ctx *at)
 	       dev->new.disk >= DRBD_D_INCONSISTENT;
 }
 
-/* after_disk_failed() and after_diskless() send P_STATE in these cases. */
+/* after_disk_failed() and after_diskless() decide on P_STATE in these cases. */
 static bool state_sent_by_disk_step(const struct after_ctx *at)
 {
 	return disk_enters(at, DRBD_D_FAILED) ||
@@ -1340,6 +1352,32 @@ static bool diskless_primary_loses_vote(const struct drbd_state_vector *s,
 }
 
 /*
+ * With fencing, a Consistent disk becomes UpToDate when the last peer connects,
+ * unless it is a sync target then. That can hit all disks. Has its resync ended
+ * with no UpToDate disk to follow, and no absent node that may be newer? The
+ * latter must hold for all volumes, as a transaction raises them all.
+ */
+static bool resync_leaves_all_consistent(const struct drbd_state_vector *s,
+					 unsigned int d)
+{
+	unsigned int i;
+
+	if (s->dev[d].old.disk != DRBD_D_INCONSISTENT ||
+	    s->dev[d].new.disk != DRBD_D_CONSISTENT ||
+	    drbd_state_has_good_data(s, d, DRBD_NEW))
+		return false;
+	for (i = 0; i < s->ndev; i++) {
+		if (!drbd_state_may_be_up_to_date(s, i))
+			return false;
+	}
+	for (i = 0; i < s->nconn; i++) {
+		if (s->conn[i].fencing != DRBD_FENCING_DONT_CARE)
+			return true;
+	}
+	return false;
+}
+
+/*
  * A disk may become UpToDate, or members that are not directly connected may
  * have to be outdated. Or a diskless Primary has to see the P_STATE with our
  * loss of quorum before it resumes I/O, which a transaction after it ensures.
@@ -1352,7 +1390,8 @@ static bool needs_lost_peer_twopc(const struct drbd_state_vector *s)
 		if (s->dev[d].new.disk == DRBD_D_CONSISTENT &&
 		    diskless_primary_demoted(s, d))
 			return true;
-		if (diskless_primary_loses_vote(s, d))
+		if (diskless_primary_loses_vote(s, d) ||
+		    resync_leaves_all_consistent(s, d))
 			return true;
 		if (s->dev[d].old.disk == DRBD_D_UP_TO_DATE &&
 		    s->dev[d].new.disk == DRBD_D_CONSISTENT)

@@ -21,7 +21,7 @@
 #define DRBD_MDF_CRASHED_PRIMARY	BIT(6)
 /* drbdmeta has applied the log; an attach is refused without it */
 #define DRBD_MDF_AL_CLEAN		BIT(7)
-/* the activity log is off, so a crash takes a full resync */
+/* the activity log is off, so a crash of a Primary takes a full resync */
 #define DRBD_MDF_AL_DISABLED		BIT(8)
 /* preserves &drbd_dev_vals.primary_lost_quorum */
 #define DRBD_MDF_PRIMARY_LOST_QUORUM	BIT(9)
@@ -41,8 +41,8 @@
  */
 #define DRBD_MDF_PEER_CONNECTED		BIT(0)
 /*
- * or Inconsistent; while it is absent, it is assumed not to have newer data,
- * both for quorum and for making this disk UpToDate
+ * was last seen Outdated or Inconsistent; while absent, it is assumed not to
+ * have newer data, both for quorum and for making this disk UpToDate
  */
 #define DRBD_MDF_PEER_OUTDATED		BIT(1)
 /* has a fencing policy, so its absence can keep this disk from UpToDate */

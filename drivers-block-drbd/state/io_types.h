@@ -95,9 +95,11 @@ enum drbd_request_event {
 	DRBD_REQ_EV_RESEND,
 	DRBD_REQ_EV_COMPLETION_RESUME,	/* I/O is resumed */
 	/*
-	 * all connected UpToDate peers with protocol C have the new data
-	 * generation, or else all held writes, on stable storage; ends the hold
-	 * that an ack began
+	 * ends the hold that an ack began: no connected UpToDate peer with
+	 * protocol C has yet to store the new UUID. Peers with protocol B are
+	 * not waited for. Also if a further UUID has replaced that one and the
+	 * held writes are stable on all peers: only a new write could confirm
+	 * the further UUID, and the application may be waiting for these.
 	 */
 	DRBD_REQ_EV_GENERATION_CONFIRMED,
 	/* retry as a new request, before it was submitted */

@@ -236,7 +236,12 @@ struct drbd_uuids {
 
 /* The UUIDs that a node sends to a peer */
 struct drbd_peer_uuids {
-	u64 current_uuid; /* its current UUID, or that of its sync source */
+	/*
+	 * its current UUID. A sync target of a third node sends that of its
+	 * source, which it is going to adopt, so as not to start a second
+	 * resync. It says so in @flags, and its disk is Inconsistent.
+	 */
+	u64 current_uuid;
 	u64 dirty_bits;	/* number of out-of-sync bits for the receiver */
 	u64 flags;	/* DRBD_UUID_FLAG_* */
 	/* the weak nodes, the Primary neighbors of an unstable sender, or 0 */

@@ -269,9 +269,10 @@ void drbd_quorum_decide(const struct drbd_quorum_options *options,
 		/*
 		 * A diskless node follows its peers, whose reports may be
 		 * stale. So hold_for_lost_voter() suspends I/O, unless the lost
-		 * voters need this node as their tiebreaker. Two or more lost
-		 * voters do not: they may form a majority with one of our
-		 * peers. Nor is it needed if the other tiebreakers suffice.
+		 * side cannot have quorum without this node. That takes a tie,
+		 * at most one lost voter (two may form a majority with one of
+		 * our peers), and at most two tiebreakers (of three, the other
+		 * two suffice).
 		 */
 		result->borrowed = !quorum_kept_by_tiebreaker(counts, result) ||
 				   counts->votes[DRBD_VOTE_UNKNOWN] > 1 ||

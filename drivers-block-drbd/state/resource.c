@@ -107,14 +107,19 @@ struct drbd_resource *drbd_resource_find(const char *name)
 }
 
 /*
- * Returns a reference to the first resource whose name sorts after @after (""
- * to start), or NULL. May sleep.
+ * Returns a reference to the first resource whose name sorts after @cursor (""
+ * to start), or NULL. Sets @cursor, of DRBD_NAME_SIZE bytes, to that name under
+ * the lock: continuing from a later name could skip others. May sleep.
  */
-struct drbd_resource *drbd_resource_next(const char *after)
+struct drbd_resource *drbd_resource_next(char *cursor)
 {
+	struct rb_node *node;
+
 	guard(rwsem_read)(&drbd_names_sem);
-	return drbd_name_get_resource(rb_find_first(after, &drbd_names,
-						    drbd_name_cmp_after));
+	node = rb_find_first(cursor, &drbd_names, drbd_name_cmp_after);
+	if (node)
+		strscpy(cursor, drbd_name_resource(node)->name, DRBD_NAME_SIZE);
+	return drbd_name_get_resource(node);
 }
 
 /* Is a two-phase commit in progress? Stable only under the state lock. */

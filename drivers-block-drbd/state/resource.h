@@ -69,7 +69,10 @@ struct drbd_cluster {
 	u64 reached;
 	/* the last Primaries that a commit has named; under the state lock */
 	u64 last_primaries;
-	/* lost peers for which fence-peer has run; under the state lock */
+	/*
+	 * peers for which drbd_fence_apply_exit_code() has accepted a result
+	 * since they were last lost; under the state lock
+	 */
 	u64 fenced;
 	struct work_struct work;	/* processes @replies and @lost */
 	struct delayed_work empty_work;	/* starts empty transactions */
@@ -104,9 +107,12 @@ struct drbd_debugfs {
  *   whether our disks become UpToDate again
  * @awaited_helper: the last call of drbd_helper_call_bounded(), until it ends
  * @unplug_watermark: net option of netlink version 1, 0 for the default
- * @v1: netlink version 1: held around the commands of connect, attach and
- *   disk-options, the cleanup after disconnect, and re-adding a missing peer
- * @admin: serializes admin commands
+ * @v1: netlink version 1: held around the commands of connect, attach,
+ *   disk-options and del-resource, the cleanup after disconnect, and re-adding
+ *   a missing peer
+ * @freeze: held to freeze or thaw file systems, and to suspend I/O after that
+ * @admin: serializes admin commands, except those that have to get past one
+ *   that waits for I/O
  * @change: serializes locally initiated cluster-wide changes
  * @conf: protects @opts and the object lists
  * @open: serializes open and release of all devices
@@ -133,12 +139,13 @@ struct drbd_debugfs {
  * @peer_ack_work: sends the peer acks, oldest first
  * @timeout_work: checks for timeouts once a second
  * @covered: dagtag up to which peer acks have been sent
- * @peer_stalled: I/O is suspended, and a connected peer does not finish writes
+ * @peer_stalled: I/O is suspended, and a peer or a resync may be waiting for
+ *   peer acks; see drbd_any_peer_stalled()
  * @write_order: write ordering method used for peer writes
  * @flush_sequence: sequence number of our last P_FLUSH_REQUESTS
  * @flush_rounds: P_FLUSH_REQUESTS that resync targets wait for from us as
  *   Primary
- * @parked: peers' resync requests that wait for writes from a third node
+ * @parked: peers' resync requests that wait for the writes up to a dagtag
  * @devices: &struct drbd_device by volume number
  * @connections: &struct drbd_connection by peer node id
  * @last_peer: upper bound of the node ids in @connections; grows under @conf
@@ -161,6 +168,7 @@ struct drbd_resource {
 	struct drbd_helper_call *awaited_helper;
 	u32 unplug_watermark;
 	struct mutex v1; /* sequences of admin commands */
+	struct mutex freeze; /* suspend-io, thawing */
 	struct mutex admin; /* admin commands */
 	struct semaphore change;
 	struct mutex conf; /* options, object lists */
@@ -221,7 +229,7 @@ void drbd_resource_list_add(struct drbd_resource *res);
 void drbd_resource_list_del(struct drbd_resource *res);
 void drbd_resource_rename(struct drbd_resource *res, const char *name);
 struct drbd_resource *drbd_resource_find(const char *name);
-struct drbd_resource *drbd_resource_next(const char *after);
+struct drbd_resource *drbd_resource_next(char *cursor);
 void drbd_resource_put(struct drbd_resource *res);
 bool drbd_twopc_in_progress(struct drbd_resource *res);
 

@@ -354,8 +354,9 @@ bool drbd_state_has_good_data(const struct drbd_state_vector *s, unsigned int d,
 }
 
 /*
- * Is a lost peer yet to be fenced? With 8.4, the new UUID does not wait. A peer
- * that has never connected has no susp_fen: it is fenced before the promotion.
+ * Is a lost peer yet to be fenced? With 8.4, the new UUID does not wait. Nor
+ * does it for a peer that has never connected: the promote command has already
+ * tried to fence that one.
  */
 static bool fencing_pending(const struct drbd_state_vector *s, unsigned int d)
 {
@@ -716,9 +717,9 @@ bool drbd_state_lost_primary(const struct drbd_state_conn *conn,
 
 /*
  * After the loss of a Primary, is the local data known to be the newest? It is
- * if neither the Primary nor a connected peer has a good disk. An Inconsistent
- * peer may have got one more write, which a resync will undo. Absent nodes are
- * not considered.
+ * if neither the Primary nor a connected peer is Consistent or UpToDate. An
+ * Inconsistent peer may have got one more write, which a resync will undo.
+ * Absent nodes are not considered.
  */
 bool drbd_state_has_newest_data(const struct drbd_state_vector *s,
 				unsigned int d, unsigned int flags)
@@ -741,11 +742,28 @@ bool drbd_state_has_newest_data(const struct drbd_state_vector *s,
 }
 
 /*
+ * Was peer @c left out when the good disks adopted this Primary's UUID? A third
+ * node can still make it UpToDate. Even if no write has used that UUID, the
+ * next one would then be in the old generation on that peer.
+ */
+bool drbd_state_peer_missed_uuid(const struct drbd_state_vector *s,
+				 unsigned int d, unsigned int c)
+{
+	const struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
+
+	return s->new.role == DRBD_ROLE_PRIMARY &&
+	       (pd->old.disk == DRBD_D_OUTDATED ||
+		pd->old.disk == DRBD_D_CONSISTENT) &&
+	       drbd_state_has_good_data(s, d, DRBD_OLD) &&
+	       !drbd_uuid_equal(pd->current_uuid, s->dev[d].exposed_uuid);
+}
+
+/*
  * Would a resync from peer @c roll back this Primary's writes?
  *
  * A disk attached to a Primary may be older than that of a peer which itself
- * lags, or does not get the writes that go to another peer. The resync from
- * that peer must wait until it has caught up.
+ * lags, or lacks writes that go to another peer, as any may that is not
+ * UpToDate. The resync from that peer must wait until it has caught up.
  */
 bool drbd_state_resync_rolls_back(const struct drbd_state_vector *s,
 				  unsigned int d, unsigned int c)
@@ -754,7 +772,8 @@ bool drbd_state_resync_rolls_back(const struct drbd_state_vector *s,
 
 	if (s->new.role != DRBD_ROLE_PRIMARY)
 		return false;
-	if (!drbd_state_replicates(&pd->new) &&
+	if ((pd->new.disk != DRBD_D_UP_TO_DATE ||
+	     drbd_state_peer_missed_uuid(s, d, c)) &&
 	    drbd_state_has_good_data(s, d, DRBD_NEW))
 		return true;
 	return pd->lags &&

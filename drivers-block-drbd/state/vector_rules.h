@@ -89,7 +89,8 @@ struct drbd_dev_vals {
 	/*
 	 * was Primary without quorum, so it may have written without a new
 	 * UUID; this makes it the sync source for a peer with the same UUID,
-	 * also after a demotion. Once quorum is back, bits for that peer do.
+	 * also after a demotion. Once quorum is back, only its out-of-sync
+	 * bits for that peer make it the source.
 	 */
 	bool primary_lost_quorum;
 	/* crashed as Primary and has not resynced since */
@@ -115,24 +116,31 @@ struct drbd_pd_vals {
 	bool resync_susp_other_c;
 	/* resync paused, too many resyncs on this node */
 	bool resync_susp_max_parallel;
-	/* the device resyncs from this peer, or still awaits its replies */
+	/*
+	 * the device resyncs from this peer, or still awaits its replies; after
+	 * a pause or the end, the resync code has to request that it is cleared
+	 * as soon as no reply is outstanding
+	 */
 	bool resync_active;
 	/* replicate writes to the peer while it is Inconsistent */
 	bool replication;
-	/* the peer replicates writes while this node is Inconsistent */
+	/* the peer surely replicates writes while this node is Inconsistent */
 	bool peer_replication;
-	/* the peer asked for @replication before we became its source */
+	/* @replication was turned on before the resync began, and stays on */
 	bool replication_early;
 
 	/* Auxiliary state, which drbd_state_changed() ignores: */
 	/*
 	 * the peer has announced that it became stable, with no bits out of
 	 * sync; set in the old copy, as an input for the next state change
+	 * only. It can raise a requested Outdated, so a caller that asks for
+	 * that without checking the old disk state has to clear it.
 	 */
 	bool got_stable;
 	/* after a lost Primary, the last writes are yet to be compared */
 	bool reconcile_owed;
-	bool reconcile_running;	/* the resync that makes them equal runs */
+	/* the resync for that is due or runs; a source clears it on starting */
+	bool reconcile_running;
 	/* in WFSyncUUID: the local disk only lacks the area added by a resize */
 	bool lacks_new_area;
 	/* absent, and a forced promotion has declared it Outdated for quorum */
@@ -216,9 +224,11 @@ struct drbd_state_pd {
 	/* @new.peer_replication once this node becomes Inconsistent */
 	bool peer_replicate_next;
 	/*
-	 * on a diskless node: the peer has the predecessor of the exposed UUID
-	 * and only lacks writes that can be resent, so it is given the exposed
-	 * UUID once it is UpToDate
+	 * on a diskless node: the peer has the UUID before the exposed one, but
+	 * all writes that it lacks are still incomplete and can be resent. It
+	 * has missed nothing that applications have seen, so it counts as good
+	 * data. The handshake sets this; giving the peer the exposed UUID, or
+	 * losing the connection, clears it.
 	 */
 	bool predecessor_armed;
 	/*
@@ -352,6 +362,8 @@ bool drbd_state_lost_primary(const struct drbd_state_conn *conn,
 			     unsigned int flags);
 bool drbd_state_has_newest_data(const struct drbd_state_vector *s,
 				unsigned int d, unsigned int flags);
+bool drbd_state_peer_missed_uuid(const struct drbd_state_vector *s,
+				 unsigned int d, unsigned int c);
 bool drbd_state_resync_rolls_back(const struct drbd_state_vector *s,
 				  unsigned int d, unsigned int c);
 bool drbd_state_peer_superseded(const struct drbd_state_vector *s,

@@ -42,7 +42,7 @@ struct drbd_tcp_sock {
 	unsigned long deadline;	/* for the first packet, in jiffies */
 	bool accepted;		/* accepted rather than connected by us */
 	bool control;	/* deliver the control stream; under socket lock */
-	bool closed;	/* DRBD_CONTROL_CLOSED was reported; same lock */
+	bool closed;	/* DRBD_CONTROL_CLOSED was reported; reader only */
 	int send_err;	/* of the first failed send; under the send lock */
 	/* the original callbacks of the socket */
 	void (*data_ready)(struct sock *sk);

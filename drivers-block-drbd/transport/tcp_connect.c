@@ -202,6 +202,10 @@ static void tcp_setup_accepted(struct drbd_tcp_setup *d,
 		return;
 	}
 
+	/*
+	 * As in 8.4, @s wins even if the peer has closed it by now. Both ends
+	 * then start over, as they do when each replaces its own socket.
+	 */
 	crossed = d->path && (d->path != path || d->held[stream]);
 	if (crossed && d->path != path) {
 		drbd_transport_info(t, "The peer connected on another path\n");

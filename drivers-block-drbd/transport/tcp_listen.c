@@ -34,7 +34,7 @@ struct drbd_tcp_listener {
 	struct sockaddr_storage addr;
 	struct socket *sock;
 	void (*data_ready)(struct sock *sk);	/* the original callback */
-	struct work_struct accept_work;
+	struct delayed_work accept_work;
 	spinlock_t lock;	/* protects paths */
 	struct list_head paths;	/* by drbd_tcp_path.waiter */
 };
@@ -54,7 +54,7 @@ static void drbd_tcp_listen_data_ready(struct sock *sk)
 	read_lock_bh(&sk->sk_callback_lock);
 	listener = __locked_read_sk_user_data_with_flags(sk, 0);
 	if (listener && sk->sk_state == TCP_LISTEN)
-		queue_work(drbd_tcp_wq, &listener->accept_work);
+		queue_delayed_work(drbd_tcp_wq, &listener->accept_work, 0);
 	read_unlock_bh(&sk->sk_callback_lock);
 }
 
@@ -102,6 +102,7 @@ static bool drbd_tcp_dispatch(struct drbd_tcp_listener *listener,
 	tcp = drbd_tcp(path->path.transport);
 	drbd_tcp_set_callbacks(s, tcp);
 	s->accepted = true;
+	/* 8.4 also waits four ping timeouts for the first packet. */
 	s->deadline = jiffies +
 		      4 * READ_ONCE(tcp->transport.conf.ping_timeo) * HZ / 10;
 	spin_lock_bh(&tcp->lock);
@@ -148,17 +149,24 @@ static void drbd_tcp_accepted(struct drbd_tcp_listener *listener,
 static void drbd_tcp_accept_work(struct work_struct *work)
 {
 	struct drbd_tcp_listener *listener =
-		container_of(work, struct drbd_tcp_listener, accept_work);
+		container_of(work, struct drbd_tcp_listener, accept_work.work);
 	unsigned int noio = memalloc_noio_save();
 	struct socket *sock;
+	int err = 0;
 
 	/*
 	 * Events coalesce, so accept until the backlog is empty. A flood may
 	 * never let it be, so also stop for drbd_tcp_listener_free().
 	 */
-	while (READ_ONCE(listener->sock->sk->sk_user_data) &&
-	       !kernel_accept(listener->sock, &sock, O_NONBLOCK))
-		drbd_tcp_accepted(listener, sock);
+	while (!err && READ_ONCE(listener->sock->sk->sk_user_data)) {
+		err = kernel_accept(listener->sock, &sock, O_NONBLOCK);
+		if (!err)
+			drbd_tcp_accepted(listener, sock);
+	}
+	/* No further event comes for what is left in the backlog. */
+	if (err == -ENOMEM)
+		queue_delayed_work(drbd_tcp_wq, &listener->accept_work,
+				   HZ / 10);
 	memalloc_noio_restore(noio);
 }
 
@@ -170,7 +178,7 @@ static void drbd_tcp_listener_free(struct drbd_tcp_listener *listener)
 	WRITE_ONCE(sk->sk_data_ready, listener->data_ready);
 	rcu_assign_sk_user_data(sk, NULL);
 	write_unlock_bh(&sk->sk_callback_lock);
-	cancel_work_sync(&listener->accept_work);
+	cancel_delayed_work_sync(&listener->accept_work);
 	sock_release(listener->sock);
 	kfree(listener);
 }
@@ -186,7 +194,7 @@ drbd_tcp_listener_create(struct drbd_path *path)
 	listener = kzalloc_obj(*listener, GFP_NOIO);
 	if (!listener)
 		return ERR_PTR(-ENOMEM);
-	INIT_WORK(&listener->accept_work, drbd_tcp_accept_work);
+	INIT_DELAYED_WORK(&listener->accept_work, drbd_tcp_accept_work);
 	spin_lock_init(&listener->lock);
 	INIT_LIST_HEAD(&listener->paths);
 	listener->net = path->net;

@@ -6,7 +6,7 @@
  * memory reserves once established, and don't use the sending task's page
  * fragment.
  *
- * A socket keeps the same callbacks throughout. Depending on its state, they
+ * One set of callbacks serves all states of a socket. Depending on that, they
  * wake the connecting thread or a sender waiting for space, or deliver the
  * control stream. Delivery happens in the callback itself, under the socket
  * lock, which keeps it in order.
@@ -368,7 +368,10 @@ void drbd_tcp_set_sockopts(struct drbd_tcp_sock *s, enum drbd_stream stream)
 	/* sk_set_memalloc() only adds to these flags. */
 	sk->sk_allocation = GFP_NOIO;
 	sk->sk_use_task_frag = false;
-	/* Ignore the sysctl: senders take free buffer space to be usable. */
+	/*
+	 * With the tcp_notsent_lowat sysctl, a send could wait for the peer in
+	 * spite of free buffer space; see struct drbd_transport_stats.
+	 */
 	WRITE_ONCE(tcp_sk(sk)->notsent_lowat, UINT_MAX);
 	release_sock(sk);
 	sk_set_memalloc(sk);

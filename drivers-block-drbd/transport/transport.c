@@ -213,7 +213,7 @@ int drbd_transport_set_conf(struct drbd_transport *t,
 }
 EXPORT_SYMBOL_GPL(drbd_transport_set_conf);
 
-/* Restart the control stream timeout. Not for hardirq context. */
+/* Restart the control stream timeout. Interrupts must be enabled. */
 void drbd_transport_timer_rearm(struct drbd_transport *t)
 {
 	long ticks;
@@ -246,8 +246,10 @@ static void drbd_transport_timer_switch(struct drbd_transport *t, bool on)
  *
  * Context: The receiver. Sleeps until connected or aborted.
  * Return: 0; -EAGAIN after drbd_transport_abort(); -EADDRNOTAVAIL if no path's
- * local address exists; -EDESTADDRREQ if there is no path; or another local
- * error, such as -EADDRINUSE. Failures to reach the peer are retried.
+ * local address exists on entry, or that of the only usable path goes away;
+ * -EDESTADDRREQ if there is no path; or another local error, such as
+ * -EADDRINUSE. Failures to reach the peer are retried, and so are several paths
+ * that all lose their local address during the call.
  */
 int drbd_transport_connect(struct drbd_transport *t)
 {
@@ -278,6 +280,9 @@ EXPORT_SYMBOL_GPL(drbd_transport_start);
  * @linger only applies to the data stream: the peer has to cope with missing
  * acks after any loss of the connection. On return, there are no more callbacks
  * and nothing is retransmitted.
+ *
+ * The peer may see %DRBD_CONTROL_CLOSED before the last data. It only gets that
+ * data if it keeps reading the data stream instead of aborting.
  *
  * Context: The receiver. May sleep. No send lock may be held.
  */
@@ -398,7 +403,7 @@ EXPORT_SYMBOL_GPL(drbd_transport_set_established);
 /*
  * Set the receive timeout in jiffies, or MAX_SCHEDULE_TIMEOUT. On the data
  * stream it applies from the next recv; on the control stream it restarts now
- * and with each arrival. Allowed in callbacks, but not in hardirq context.
+ * and with each arrival. Allowed in callbacks. Interrupts must be enabled.
  */
 void drbd_transport_set_rcvtimeo(struct drbd_transport *t,
 				 enum drbd_stream stream, long ticks)
@@ -508,8 +513,8 @@ void drbd_transport_hint(struct drbd_transport *t, enum drbd_stream stream,
 EXPORT_SYMBOL_GPL(drbd_transport_hint);
 
 /*
- * Get the buffer usage of a stream; all zero if it does not exist. Not for
- * hardirq context.
+ * Get the buffer usage of a stream; all zero if it does not exist. Interrupts
+ * must be enabled.
  */
 void drbd_transport_stats(struct drbd_transport *t, enum drbd_stream stream,
 			  struct drbd_transport_stats *stats)

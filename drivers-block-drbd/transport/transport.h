@@ -112,7 +112,13 @@ struct drbd_transport_conf {
 	char tls_peer_name[DRBD_TLS_NAME_SIZE];
 };
 
-/* Buffer usage of a stream, in bytes */
+/*
+ * Buffer usage of a stream, in bytes. A send that fits into the unused part of
+ * the send buffer, with its overhead, must not wait for the peer to read unless
+ * memory is short. The receiver checks this before it sends a reply itself: if
+ * the receivers of both nodes waited in a send, neither would read, and the
+ * connection would time out.
+ */
 struct drbd_transport_stats {
 	u32 unread_received;
 	u32 unacked_send;
@@ -132,7 +138,7 @@ struct drbd_path {
 	struct list_head list;	/* entry in drbd_transport.paths */
 	struct kref kref;	/* the list holds one reference */
 	struct rcu_head rcu;
-	/* may be freed once the class's remove_path has returned */
+	/* may dangle once the class's remove_path has returned */
 	struct drbd_transport *transport;
 	/*
 	 * network namespace, not referenced. Its exit must wait until the owner

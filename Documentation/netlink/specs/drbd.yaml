@@ -576,6 +576,7 @@ attribute-sets:
     attributes:
       - name: info-text
         type: string
+        multi-attr: true
         doc: A sentence for people.
   - name: drbd-cfg-context
     enum-name:

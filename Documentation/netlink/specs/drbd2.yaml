@@ -507,7 +507,7 @@ definitions:
         doc: The peers did not reply within twopc-timeout.
       -
         name: weakly-connected
-        doc: A Primary would not be directly connected to another one.
+        doc: Two Primaries would have no direct connection.
       -
         name: no-quorum
         doc: The node has no quorum.
@@ -888,8 +888,8 @@ attribute-sets:
         name: bitmap
         type: u8
         doc: >-
-          Track out-of-sync blocks. Without a bitmap, every resync is a full
-          one.
+          Keep a bitmap and an activity log. A disk that has no peers can do
+          without them.
   -
     name: resource-opts
     doc: Options of a resource.
@@ -900,8 +900,9 @@ attribute-sets:
         checks:
           max-len: cpu-mask-size
         doc: >-
-          CPU affinity of the resource's threads as a hexadecimal mask, at most
-          255 bytes. Empty for no restriction.
+          CPU affinity of the resource's threads as a hexadecimal mask, with a
+          comma between groups of 32 bits, at most 255 bytes. Empty for no
+          restriction.
       -
         name: on-no-data-accessible
         type: u32
@@ -1393,7 +1394,10 @@ attribute-sets:
       -
         name: resync-susp-max-parallel
         type: u8
-        doc: Resync is paused by the module parameter max_parallel_resyncs.
+        doc: >-
+          Resync is paused because as many volumes of this node, in all its
+          resources, resync or verify as the module parameter
+          max_parallel_resyncs allows.
   -
     name: resource-statistics
     doc: Statistics of a resource.
@@ -1458,7 +1462,12 @@ attribute-sets:
       -
         name: disk-flags
         type: u32
-        doc: Flags word of the metadata superblock, or 0 without a disk.
+        doc: >-
+          Flags word of the metadata superblock, or 0 without a disk. For
+          diagnosis; the metadata format fixes the bits: 0 consistent, 1 writes
+          may be in flight, 4 was UpToDate, 6 is Primary or has crashed as one,
+          7 activity log applied, 8 activity log disabled, 9 lost quorum as
+          Primary, 10 had quorum. Ignore other bits.
       -
         name: history-uuids
         type: binary
@@ -1521,7 +1530,11 @@ attribute-sets:
       -
         name: flags
         type: u32
-        doc: Flags of the peer's slot in the metadata.
+        doc: >-
+          Flags of the peer's slot in the metadata. For diagnosis; the metadata
+          format fixes the bits: 0 connected, 1 outdated, 2 has a fencing
+          policy, 3 full resync due, 4 was seen with a disk, 16 node id in use,
+          31 has a bitmap. Ignore other bits.
       -
         name: rs-total
         type: u64
@@ -1583,7 +1596,13 @@ attribute-sets:
       -
         name: uuid-flags
         type: u64
-        doc: Flags that the peer last sent with its UUIDs.
+        doc: >-
+          Flags that the peer last sent with its UUIDs. For diagnosis; the
+          network protocol fixes the bits: 0 discard-my-data, 1 crashed Primary,
+          2 Inconsistent, 3 skip the initial resync, 4 new data generation, 5
+          stable, 6 just became stable, 7 asks for a comparison, 8 stayed up
+          since the last connection, 9 diskless Primary, 10 lost quorum as
+          Primary, 11 resync target. Ignore other bits.
   -
     name: helper-info
     doc: A run of the usermode helper.
@@ -1870,7 +1889,8 @@ operations:
       name: resource-new
       doc: >-
         Create a resource. If the name exists, this succeeds and changes
-        nothing, whatever the options are.
+        nothing. The options need not match then, and the values of node-id
+        and cpu-mask are not checked.
       attribute-set: drbd2
       flags: [admin-perm]
       do:
@@ -1918,7 +1938,9 @@ operations:
             - message
     -
       name: resource-rename
-      doc: Rename a resource.
+      doc: >-
+        Rename a resource. A command that has already looked it up by its old
+        name still applies to it.
       attribute-set: drbd2
       flags: [admin-perm]
       do:
@@ -2156,7 +2178,9 @@ operations:
             - message
     -
       name: connection-new
-      doc: Create a connection to a peer.
+      doc: >-
+        Create a connection to a peer. As in LINBIT's driver, net-conf is
+        required, but may be empty.
       attribute-set: drbd2
       flags: [admin-perm]
       do:

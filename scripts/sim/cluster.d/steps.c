@@ -364,6 +364,8 @@ static void do_expect(struct step *s)
 		why = UNREST("not as expected: requests are pending", "%d on n%d", s->node->life->ios, s->node->id);
 	if (flag(s, "failed") && s->node->life && !s->node->life->failed)
 		why = UNREST("not as expected: no request has failed", "n%d", s->node->id);
+	if (flag(s, "served") && s->node->life && s->node->life->failed)
+		why = UNREST("not as expected: a request has failed", "n%d", s->node->id);
 	for_each_volume(v)
 		if (flag(s, "good") && s->node->vol[v].lowered)
 			why = UNREST("not as expected: a good disk was outdated", "n%d/%d", s->node->id, v);
@@ -486,7 +488,7 @@ static void do_secondary(struct life *life, struct step *s) { demote(life, flag(
 static void do_up(struct life *life, struct step *s) { node_up(life, NULL); }
 static void do_down(struct life *life, struct step *s) { node_down(life, NULL); }
 static void do_close(struct life *life, struct step *s) { app_close(life, 20 * SEC); }
-static void do_suspend(struct life *life, struct step *s) { ADMIN(life, 0, NONE, suspend_io, false, flag(s, "flush")); }
+static void do_suspend(struct life *life, struct step *s) { ADMIN(life, 0, NONE, suspend_io, flag(s, "freeze"), flag(s, "flush")); }
 static void do_pause(struct life *life, struct step *s) { ADMIN(life, s->vol, s->peer->id, pause_sync); }
 static void do_unpause(struct life *life, struct step *s) { ADMIN(life, s->vol, s->peer->id, resume_sync); }
 
@@ -530,6 +532,20 @@ static void do_add_twice(struct life *life, struct step *s)
 	rv = call_end(&late, "new_peer", drbd_nl_commands()->new_peer(&late.cmd, &net));
 	if (succeeded(rv))
 		failure("two connections to one node", "n%d to n%d", life->node->id, peer);
+	ADMIN(life, NONE, peer, del_peer, true);
+}
+
+static void do_add_peer(struct life *life, struct step *s)
+{
+	struct drbd_net_conf net = world.net_conf;
+	int peer = s->number[0];
+
+	strscpy(net.name, "added");
+	if (!succeeded(ADMIN(life, NONE, peer, new_peer, &net)))
+		return;
+	sim_sleep(3 * SEC);
+	if (world.max_protocol <= DRBD_PROTO_84_MAX && life->node->view.connected)
+		failure("a connection beside that to an 8.4 peer", "n%d to n%d", life->node->id, peer);
 	ADMIN(life, NONE, peer, del_peer, true);
 }
 
@@ -969,8 +985,8 @@ static const struct verb verbs[] = {
 	  "create, connect, and skip the initial sync, or only begin it; invalidate: as with 8.4", do_start },
 	{ "wait", "#", "ms", do_wait },
 	{ "settle", "", "wait until all is in sync, or nothing happens for 5 s", do_settle },
-	{ "expect", "n# [primary] [quorum] [secondary] [connected] [alone] [idle] [failed] [good] [synced] [uptodate] [mirrored] [diskless] [partial] [marked] [unmarked] [alg] [steady] [compatible]",
-	  "fail unless it is so after ms; idle: no request is pending; failed: one has; good: never outdated or resynced; "
+	{ "expect", "n# [primary] [quorum] [secondary] [connected] [alone] [idle] [failed] [served] [good] [synced] [uptodate] [mirrored] [diskless] [partial] [marked] [unmarked] [alg] [steady] [compatible]",
+	  "fail unless it is so after ms; idle: no request is pending; failed: one has; served: none has; good: never outdated or resynced; "
 	  "synced: no disk is Inconsistent; uptodate: all are UpToDate; diskless: volume 0 is; "
 	  "mirrored: takes volume 0 of all peers for UpToDate; partial: has received less than the size of volume 0; "
 	  "marked: has bits in volume 0; unmarked: has none; alg: verify-alg is unchanged; steady: no P_STATE has contradicted the role of its last COMMIT; "
@@ -992,6 +1008,7 @@ static const struct verb verbs[] = {
 	{ "connect", "Np [tentative]", "", .command = do_connect },
 	{ "disconnect", "Np [force]", "", .command = do_disconnect },
 	{ "add-twice", "N#", "two new-peer at once for an unlinked node, then del-peer", .command = do_add_twice },
+	{ "add-peer", "N#", "new-peer for an unused node id, and del-peer after 3 s", .command = do_add_peer },
 	{ "rename", "N#", "and back after ms; other commands do not find it meanwhile", .command = do_rename },
 	{ "extra-volume", "N#", "new-minor and del-minor, so many times", .command = do_extra_volume },
 	{ "listen", "N#", "get the initial state for events, so many times", .command = do_listen },
@@ -1008,7 +1025,7 @@ static const struct verb verbs[] = {
 	{ "verify", "Npv", "", .command = do_verify },
 	{ "pause-sync", "Npv", "", .command = do_pause },
 	{ "resume-sync", "Npv", "", .command = do_unpause },
-	{ "suspend-io", "N [flush]", "", .command = do_suspend },
+	{ "suspend-io", "N [flush] [freeze]", "freeze: flush each volume first", .command = do_suspend },
 	{ "resume-io", "N", "", .command = do_resume },
 	{ "set", "Nww", "change an option", .command = do_set },
 	{ "grow", "v#", "all backing disks, by KiB", do_grow },

@@ -289,10 +289,10 @@ void bd_unlink_disk_holder(struct block_device *bdev, struct gendisk *holder)
 	might_sleep();
 }
 
-/* There is no file system. */
+/* There is no file system. The flush stands in for its writeback. */
 int bdev_freeze(struct block_device *bdev)
 {
-	might_sleep();
+	blkdev_issue_flush(bdev);
 	return 0;
 }
 

@@ -100,10 +100,12 @@ struct sk_buff;
 
 #define genl_register_family(family)	0
 #define genl_unregister_family(family)	((void)0)
-#define genlmsg_multicast_allns(...)	((void)0)
+#define for_each_net_rcu(net)		for (net = NULL; net;)
+#define genlmsg_multicast_netns(...)	((void)0)
+#define genl_set_err(...)		((void)0)
 #define genl_has_listeners(...)		1
 #define nlmsg_new(size, gfp)		NULL
-#define nlmsg_free(skb)			((void)0)
+#define consume_skb(skb)		((void)0)
 
 /* Everybody is root. */
 typedef unsigned int kuid_t;
