@@ -22,7 +22,7 @@
  * The task is the sender of the request or, for later parts, a caller of
  * recvmsg(); it may be a setuid program that was handed the socket. Unlike
  * netlink_capable(), this does not trust a request with an explicit destination
- * either. Whoever reads the part from the socket later is not checked.
+ * either. A process that reads the message later is not checked.
  */
 bool drbd_nl_may_dump_secrets(const struct netlink_callback *cb)
 {

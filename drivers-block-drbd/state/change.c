@@ -619,8 +619,8 @@ static void drbd_state_extend_snapshot(struct drbd_state_vector *to,
 /*
  * Drop duplicate effects, except DRBD_DO_PUT_DISK: each drops one reference.
  * Those are bounded, as a disk cannot be detached again before its put has run.
- * A metadata write may thus end up behind the put. That is harmless: whoever
- * releases the disk has to write bitmap and superblock once more anyway.
+ * A metadata write may thus end up behind the put. That is harmless: the bitmap
+ * and the superblock are written once more when the disk is released.
  */
 static void effects_drop_repeated(struct drbd_effects *list)
 {
