@@ -299,6 +299,7 @@ static void uuid_start_target_test(struct kunit *test)
 
 	f = setup(test, 0, 4);
 	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_SYNC_TARGET);
+	add_peer(f, 2, DRBD_D_UNKNOWN, DRBD_R_OFF);
 	f->view[1].bitmap[0] = DRBD_UUID_UNKNOWN;
 	drbd_uuid_start_target(&f->ids, &f->env, 1, 3, FRESH);
 	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, 4);
@@ -307,8 +308,13 @@ static void uuid_start_target_test(struct kunit *test)
 	add_peer(f, 2, DRBD_D_UP_TO_DATE, DRBD_R_PAUSED_SYNC_T);
 	f->view[2].current_uuid = A;
 	f->view[2].bitmap[0] = B;
+	KUNIT_EXPECT_EQ(test, f->ids.slots[2].uuid, FRESH);
+	drbd_uuid_forget_peer(&f->ids, 9, 0);
+	KUNIT_EXPECT_NE(test, f->ids.history[0], 0);
 	drbd_uuid_start_target(&f->ids, &f->env, 2, 3, FRESH);
 	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, B);
+	KUNIT_EXPECT_EQ(test, f->ids.history[0], 0);
+	KUNIT_EXPECT_EQ(test, f->ids.slots[2].uuid, 0);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[1].uuid, B);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[9].uuid, B);
 }

@@ -732,6 +732,9 @@ static void handshake_now_crashed_test(struct kunit *test)
 {
 	struct hs_row hs = { .self = XA, .disk = { OUT, UTD }, .crash = { true, false } };
 	struct drbd_handshake *h = make_handshake(test, &hs);
+	struct drbd_uuid_slot *third = &((struct drbd_uuids *)h->c.ids)->slots[4];
+	u64 *theirs = &((struct drbd_peer_uuids *)h->c.view)->bitmap[4];
+	u64 common = h->c.ids->slots[h->c.peer].uuid;
 	struct drbd_compare_now r;
 
 	h->c.connecting = false;
@@ -742,12 +745,27 @@ static void handshake_now_crashed_test(struct kunit *test)
 	h->sb.quorum = true;
 	drbd_uuid_compare_now(h, DRBD_COMPARE_AFTER_UNSTABLE, &r);
 	KUNIT_EXPECT_TRUE(test, r.reconnect);
-	/* Nor if a majority has confirmed it. */
-	((struct drbd_uuids *)h->c.ids)->slots[4].flags = DRBD_MDF_HAVE_BITMAP;
+	/* Nor if the disk that does has confirmed it, or its predecessor. */
+	third->flags = DRBD_MDF_HAVE_BITMAP;
+	*theirs = 0;
 	drbd_uuid_compare_now(h, DRBD_COMPARE_AFTER_UNSTABLE, &r);
 	KUNIT_EXPECT_TRUE(test, r.reconnect);
-	/* Otherwise it cannot have written alone. */
-	((struct drbd_uuids *)h->c.ids)->slots[4].confirmed = 0x1000;
+	third->confirmed = 0x1000;
+	drbd_uuid_compare_now(h, DRBD_COMPARE_AFTER_UNSTABLE, &r);
+	KUNIT_EXPECT_TRUE(test, r.reconnect);
+	/* Nor if the peer has left that disk behind, or does not know it. */
+	third->confirmed = common;
+	*theirs = common;
+	drbd_uuid_compare_now(h, DRBD_COMPARE_AFTER_UNSTABLE, &r);
+	KUNIT_EXPECT_TRUE(test, r.reconnect);
+	*theirs = DRBD_UUID_UNKNOWN;
+	drbd_uuid_compare_now(h, DRBD_COMPARE_AFTER_UNSTABLE, &r);
+	KUNIT_EXPECT_TRUE(test, r.reconnect);
+	/* If it has followed the peer for some time, no write has completed. */
+	*theirs = 0x2000;
+	drbd_uuid_compare_now(h, DRBD_COMPARE_AFTER_UNSTABLE, &r);
+	KUNIT_EXPECT_FALSE(test, r.reconnect);
+	*theirs = 0;
 	drbd_uuid_compare_now(h, DRBD_COMPARE_AFTER_UNSTABLE, &r);
 	KUNIT_EXPECT_FALSE(test, r.reconnect);
 	KUNIT_EXPECT_EQ(test, r.repl, WFT);

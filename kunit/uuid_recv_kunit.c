@@ -330,6 +330,23 @@ static void recv_received_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_uuid_received(&f->ids, &f->env, 1, &row->ctx), todo);
 }
 
+/* The UUID from before our rotation is no reaction to the loss of our disk. */
+static void recv_stale_reaction_test(struct kunit *test)
+{
+	const struct drbd_uuid_recv_ctx ctx = { .due = true, .two_primaries = true };
+	struct fixture *f = setup(test, 0, B);
+
+	f->env.role = DRBD_ROLE_PRIMARY;
+	f->env.disk = DRBD_D_FAILED;
+	f->ids.exposed = B;
+	f->ids.history[0] = A;
+	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
+	f->env.peer[1].role = DRBD_ROLE_PRIMARY;
+	f->view[1].current_uuid = A;
+	f->view[1].flags = STABLE;
+	KUNIT_EXPECT_EQ(test, drbd_uuid_received(&f->ids, &f->env, 1, &ctx), 0);
+}
+
 static void recv_unstable_answer_test(struct kunit *test)
 {
 	const struct drbd_uuid_recv_ctx ctx = {};
@@ -806,6 +823,7 @@ static struct kunit_case recv_cases[] = {
 	KUNIT_CASE(recv_keep_several_test),
 	KUNIT_CASE(recv_fork_test),
 	KUNIT_CASE_PARAM(recv_received_test, received_gen_params),
+	KUNIT_CASE(recv_stale_reaction_test),
 	KUNIT_CASE(recv_unstable_answer_test),
 	KUNIT_CASE(recv_new_current_test),
 	KUNIT_CASE(recv_recorded_test),

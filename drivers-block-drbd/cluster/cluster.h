@@ -228,6 +228,8 @@ void drbd_run_handshake_helpers(struct drbd_peer_device *pd,
 
 /* Disconnecting at the request of the admin */
 
+void drbd_outdate_ahead(struct drbd_resource *res,
+			const struct drbd_twopc_msg *granted_84);
 int drbd_conn_disconnect(struct drbd_connection *conn, bool force,
 			 const char *cause, struct drbd_cmd *cmd);
 int drbd_down_disconnect_all(struct drbd_cmd *cmd, struct drbd_resource *res);
@@ -272,6 +274,7 @@ int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag);
 bool drbd_uuid_revise_claim(struct drbd_peer_device *pd);
 void drbd_doubt_absent_nodes(struct drbd_peer_device *pd);
 bool drbd_peer_primary_overtaken(struct drbd_peer_device *pd);
+void drbd_forget_outdated_peers(struct drbd_device *dev, u64 nodes);
 void drbd_handshake_applied(struct drbd_resource *res);
 bool drbd_peer_uuids_expected(struct drbd_connection *conn, bool *connecting);
 void drbd_reconnect_if_attached_outdated(struct drbd_peer_device *pd,

@@ -380,13 +380,15 @@ static bool uuid_compare_bitmaps(const struct drbd_uuid_compare_input *c,
 
 /*
  * Has this disk begun a resync, but never finished one or rotated its UUID? Its
- * UUID, adopted from the source, may then be known to that source only.
+ * UUID, adopted from the source, may then be known to that source only. The
+ * slot for the source lacks it, and that node may have a new disk by now. So
+ * @slot, that of a third node with this UUID, counts too.
  */
 static bool uuid_in_first_resync(u64 flags, u64 uuid, u64 bitmap_uuid,
-				 const u64 *history)
+				 int slot, const u64 *history)
 {
 	return flags & DRBD_UUID_FLAG_INCONSISTENT && !history[0] &&
-	       drbd_uuid_equal(bitmap_uuid, uuid);
+	       (drbd_uuid_equal(bitmap_uuid, uuid) || slot != DRBD_NO_NODE);
 }
 
 /* At most older generations are in common. */
@@ -397,10 +399,12 @@ static bool uuid_compare_histories(const struct drbd_uuid_compare_input *c,
 	const u64 *theirs = c->view->history;
 	u64 bs = c->ids->slots[c->peer].uuid;
 	u64 bp = c->view->bitmap[c->ids->self];
-	bool new_disk = uuid_in_first_resync(c->flags, c->self, bs, own);
+	int slot = uuid_find_own_slot(c, c->self);
+	int peer_slot = uuid_find_peer_slot(c, c->view->current_uuid);
+	bool new_disk = uuid_in_first_resync(c->flags, c->self, bs, slot, own);
 	bool peer_new_disk = uuid_in_first_resync(c->view->flags,
 						  c->view->current_uuid, bp,
-						  theirs);
+						  peer_slot, theirs);
 	bool is_older = drbd_uuid_in_history(theirs, c->self);
 	bool is_newer = drbd_uuid_in_history(own, c->view->current_uuid);
 

@@ -9,9 +9,12 @@
 #include <linux/delay.h>
 #include <linux/sched/signal.h>
 
+#include "../io/io.h"
+#include "../meta/meta.h"
 #include "../net/net.h"
 #include "../state/log.h"
 #include "cluster.h"
+#include "twopc_rules.h"
 
 /*
  * With fencing or quorum, a graceful disconnect between a Primary and a
@@ -46,6 +49,97 @@ static void drbd_disconnect_modify(struct drbd_resource *res,
 		}
 	}
 	drbd_state_set_cstate(s, c, DRBD_C_DISCONNECTING);
+}
+
+/* Does a volume have an UpToDate disk here, but on none of the peers? */
+static bool drbd_has_only_good_disk(const struct drbd_state_vector *s)
+{
+	unsigned int c, d;
+
+	for (d = 0; d < s->ndev; d++) {
+		bool only = s->dev[d].old.disk == DRBD_D_UP_TO_DATE;
+
+		for (c = 0; c < s->nconn; c++)
+			only &= drbd_state_pd(s, d, c)->old.disk !=
+				DRBD_D_UP_TO_DATE;
+		if (only)
+			return true;
+	}
+	return false;
+}
+
+/*
+ * The disconnect in progress, if we have requested it or voted for it. With the
+ * only good disk, a request is likely to be refused, and a crash meanwhile
+ * would leave all disks Outdated. So it only counts once we have decided.
+ */
+static const struct drbd_twopc_msg *drbd_agreed_msg(struct drbd_resource *res)
+{
+	const struct drbd_twopc *tp = &res->cluster.tp;
+
+	if (tp->state == DRBD_TWOPC_IDLE ||
+	    !drbd_twopc_is_disconnect(&tp->msg) ||
+	    (tp->msg.initiator != res->node_id && tp->answer != DRBD_TWOPC_YES))
+		return NULL;
+	guard(spinlock_irq)(&res->st.lock);
+	if (tp->state == DRBD_TWOPC_PREPARING &&
+	    drbd_has_only_good_disk(&res->st.s))
+		return NULL;
+	return &tp->msg;
+}
+
+/* The peer from which @msg disconnects us as Outdated, or DRBD_NO_NODE */
+static int drbd_outdating_peer(int me, const struct drbd_twopc_msg *msg)
+{
+	if (!msg || !drbd_twopc_is_disconnect(msg))
+		return DRBD_NO_NODE;
+	if (msg->initiator == me && msg->mask & DRBD_STATE_DISK)
+		return msg->target;
+	if (msg->target == me && msg->mask & DRBD_STATE_PDSK)
+		return msg->initiator;
+	return DRBD_NO_NODE;
+}
+
+/*
+ * A Primary takes us for Outdated as soon as it commits a disconnect, and the
+ * protocol does not let it wait until we have stored that. So store it before
+ * we send our request or our consent, without changing the state. A call after
+ * an abort undoes this.
+ *
+ * @granted_84 is a request of an 8.4 peer that we are about to grant, or NULL.
+ */
+void drbd_outdate_ahead(struct drbd_resource *res,
+			const struct drbd_twopc_msg *granted_84)
+{
+	int peer = drbd_outdating_peer(res->node_id,
+				       granted_84 ?: drbd_agreed_msg(res));
+	bool leaving = peer != DRBD_NO_NODE, failed = false;
+	struct drbd_connection *conn;
+	struct drbd_device *dev;
+	enum drbd_disk disk;
+
+	lockdep_assert_held(&res->cluster.mutex);
+
+	if (leaving == res->cluster.leaving)
+		return;
+	scoped_guard(spinlock_irq, &res->st.lock)
+		res->cluster.leaving = leaving;
+	drbd_for_each_device(res, dev) {
+		spin_lock_irq(&res->st.lock);
+		disk = drbd_req_disk(dev);
+		dev->md_dirty |= disk > DRBD_D_OUTDATED;
+		spin_unlock_irq(&res->st.lock);
+		if (leaving && disk >= DRBD_D_INCONSISTENT)
+			failed |= drbd_md_store_outdated(dev) != 0;
+		else if (disk > DRBD_D_OUTDATED)
+			drbd_md_sync(dev);
+	}
+	/* The Primary then knows that it cannot tell the state of our disks. */
+	conn = failed ? drbd_connection_find(res, peer) : NULL;
+	if (conn) {
+		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+		drbd_connection_put(conn);
+	}
 }
 
 static int drbd_try_disconnect(struct drbd_connection *conn, bool force,
@@ -136,20 +230,12 @@ int drbd_conn_disconnect(struct drbd_connection *conn, bool force,
 static u64 drbd_dependent_primaries(struct drbd_resource *res)
 {
 	const struct drbd_state_vector *s = &res->st.s;
-	unsigned int c, d;
+	unsigned int c;
 	u64 nodes = 0;
 	bool needed;
 
 	guard(spinlock_irq)(&res->st.lock);
-	needed = s->quorum_on;
-	for (d = 0; d < s->ndev; d++) {
-		bool only = s->dev[d].old.disk == DRBD_D_UP_TO_DATE;
-
-		for (c = 0; c < s->nconn; c++)
-			only &= drbd_state_pd(s, d, c)->old.disk !=
-				DRBD_D_UP_TO_DATE;
-		needed |= only;
-	}
+	needed = s->quorum_on || drbd_has_only_good_disk(s);
 	for (c = 0; needed && c < s->nconn; c++) {
 		if (s->conn[c].old.peer_role == DRBD_ROLE_PRIMARY)
 			nodes |= drbd_node_mask(s->conn[c].node_id);

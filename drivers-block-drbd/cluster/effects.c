@@ -217,6 +217,7 @@ static void drbd_state_effect_atomic(struct drbd_states *st,
 	struct drbd_resource *res = drbd_states_resource(st);
 	struct drbd_connection *conn = NULL;
 	struct drbd_device *dev = NULL;
+	struct drbd_state_dev *sd;
 	unsigned long n;
 	unsigned int i;
 
@@ -232,9 +233,17 @@ static void drbd_state_effect_atomic(struct drbd_states *st,
 		dev->md_changes++;
 		break;
 	case DRBD_DO_SET_EXPOSED:
-		if (dev)
-			drbd_uuid_set_exposed(&dev->uuids, e->arg,
-					      st->s.new.role);
+		if (!dev)
+			break;
+		drbd_uuid_set_exposed(&dev->uuids, e->arg, st->s.new.role);
+		/* Another Primary's UUID can be on a disk that we have lost. */
+		sd = drbd_req_state(dev);
+		if (st->s.new.role == DRBD_ROLE_PRIMARY &&
+		    drbd_state_peer_is_primary(&st->s) &&
+		    sd->new.disk < DRBD_D_NEGOTIATING) {
+			sd->old.want_new_uuid = true;
+			sd->new.want_new_uuid = true;
+		}
 		break;
 	case DRBD_DO_GET_DISK:
 		if (!dev)
@@ -254,6 +263,7 @@ static void drbd_state_effect_atomic(struct drbd_states *st,
 		if (conn) {
 			set_bit(DRBD_CONN_RECONNECT, &conn->flags);
 			res->cluster.fenced &= ~drbd_node_mask(e->node_id);
+			res->cluster.still_away = drbd_node_mask(e->node_id);
 			conn->outdated_members = drbd_outdated_peers(&st->s) &
 				(res->cluster.reached | res->cluster.fenced);
 		}
@@ -455,7 +465,8 @@ static bool drbd_leave_bits_to_recheck(struct drbd_peer_device *pd,
 	}
 	/* If it was stable before, then a resync has just ended. */
 	return drbd_state_device_stable(snap, d, DRBD_OLD) &&
-	       (pd->conn->link.version >= 120 || dev->relays > 1);
+	       (pd->conn->link.version >= DRBD_PROTO_KEEP_BITS ||
+		dev->relays > 1);
 }
 
 /*
@@ -464,9 +475,14 @@ static bool drbd_leave_bits_to_recheck(struct drbd_peer_device *pd,
  * would pick a target, and the end of its resync leads to the next comparison:
  * a node that loses against two peers would resync from them in turn, forever.
  * A recheck finds the differences once the disks are UpToDate.
+ *
+ * A disk with that flag also loses against all peers that have stayed up. So do
+ * not ask those if it has just been @resynced from a disk without the flag.
  */
-static bool drbd_both_crashed(struct drbd_peer_device *pd)
+static bool drbd_crash_would_loop(struct drbd_peer_device *pd, bool resynced)
 {
+	u64 winner = DRBD_UUID_FLAG_CRASHED_PRIMARY |
+		     (resynced ? DRBD_UUID_FLAG_RECONNECT : 0);
 	struct drbd_device *dev = pd->dev;
 	const struct drbd_state_pd *sp;
 
@@ -477,25 +493,28 @@ static bool drbd_both_crashed(struct drbd_peer_device *pd)
 		sp->old.disk == DRBD_D_OUTDATED) &&
 	       drbd_uuid_equal(pd->uuids.current_uuid,
 			       dev->uuids.current_uuid) &&
-	       drbd_volume_uuid_flags(pd) & pd->uuids.flags &
-	       DRBD_UUID_FLAG_CRASHED_PRIMARY;
+	       drbd_volume_uuid_flags(pd) & DRBD_UUID_FLAG_CRASHED_PRIMARY &&
+	       pd->uuids.flags & winner;
 }
 
 static void drbd_peer_device_effect(struct drbd_peer_device *pd,
 				    const struct drbd_state_vector *snap,
 				    const struct drbd_effect *e)
 {
+	bool resynced;
+
 	switch (e->kind) {
 	case DRBD_DO_CLEAR_BITMAP:
 		drbd_effect_clear_bitmap(pd);
 		break;
 	case DRBD_DO_SEND_UUIDS:
-		if (drbd_both_crashed(pd)) {
+		resynced = e->arg == DRBD_EFFECT_GOT_STABLE &&
+			   drbd_leave_bits_to_recheck(pd, snap);
+		if (drbd_crash_would_loop(pd, resynced)) {
 			drbd_send_uuids(pd, 0);
 			break;
 		}
-		if (e->arg == DRBD_EFFECT_GOT_STABLE &&
-		    !drbd_leave_bits_to_recheck(pd, snap))
+		if (e->arg == DRBD_EFFECT_GOT_STABLE && !resynced)
 			drbd_prepare_got_stable(pd);
 		if (drbd_defer_uuids(pd, e->arg == DRBD_EFFECT_GOT_STABLE))
 			break;

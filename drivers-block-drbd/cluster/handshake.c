@@ -758,7 +758,9 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 		spin_unlock_irq(&st->lock);
 		return false;
 	}
-	can_replay = drbd_state_suspended(&st->s, DRBD_OLD) &&
+	/* We cannot resend what the peer has missed from another Primary. */
+	can_replay = !pd->conn->conf.two_primaries &&
+		     drbd_state_suspended(&st->s, DRBD_OLD) &&
 		     drbd_req_can_replay(dev, pd->conn->node_id);
 	result = drbd_diskless_compare(&dev->uuids, &env, pd->conn->node_id,
 				       &dev->exposed, io_error, can_replay);

@@ -116,28 +116,28 @@ static bool is_split_brain(enum drbd_strategy strategy)
 }
 
 /*
- * drbd_after_split_brain() lets a peer with quorum win, as we cannot have
- * completed writes without it. May we have had quorum all the same? Yes if it
- * takes no majority. If no other disk has our generation (@alone), nodes that
- * did not store the writes may have voted for us. If most disks have confirmed
- * it (@lead), the peer counts different voters, as in a partial mesh or after
- * disks were replaced.
+ * drbd_after_split_brain() lets a peer with quorum win. But we may have had
+ * quorum too, as in a partial mesh or before disks were replaced. Completed
+ * writes are only ruled out by a disk that had to store them, but has followed
+ * the peer instead. It must not have confirmed a generation of our side.
  */
 static bool generation_may_be_used(const struct drbd_handshake *h)
 {
 	const struct drbd_uuids *ids = h->c.ids;
-	bool alone = true;
-	int n, lead = 1;
+	int n;
 
 	for (n = 0; n < DRBD_NODES; n++) {
 		const struct drbd_uuid_slot *slot = &ids->slots[n];
+		u64 theirs = h->c.view->bitmap[n];
 
-		if (n == ids->self || !(slot->flags & DRBD_MDF_HAVE_BITMAP))
-			continue;
-		alone &= !!slot->uuid;
-		lead += slot->uuid || slot->confirmed ? -1 : 1;
+		if (n != ids->self && slot->flags & DRBD_MDF_HAVE_BITMAP &&
+		    !slot->uuid && theirs != DRBD_UUID_UNKNOWN &&
+		    (!theirs || !drbd_uuid_known(ids, theirs)) &&
+		    (h->c.proto < 124 ||
+		     drbd_peer_has_uuid(h->c.view, slot->confirmed)))
+			return h->weak_quorum;
 	}
-	return h->weak_quorum || alone || (lead > 0 && h->c.proto >= 124);
+	return true;
 }
 
 /* Returns false if this node must be demoted first. */
@@ -1020,7 +1020,7 @@ uuids_received_diskless(const struct drbd_uuids *ids,
 {
 	bool distrusted = peer->disk == DRBD_D_CONSISTENT &&
 			  ctx->reported == DRBD_D_UP_TO_DATE;
-	/* Take another UUID for the other Primary's reaction to our loss. */
+	/* Take an unknown UUID for the other Primary's reaction to our loss. */
 	bool due = ctx->two_primaries && ctx->due &&
 		   drbd_uuid_authoritative(env);
 	unsigned int todo;
@@ -1038,7 +1038,7 @@ uuids_received_diskless(const struct drbd_uuids *ids,
 	todo = ctx->twopc ? DRBD_RECV_EXPOSE_LATER : DRBD_RECV_EXPOSE;
 	if (env->role == DRBD_ROLE_SECONDARY)
 		return todo;
-	if (due)
+	if (due && drbd_uuid_is_behind(ids, peer->uuids->current_uuid))
 		return todo | DRBD_RECV_CANCEL_ROTATE;
 	/* All disks follow the other Primary into its next generation. */
 	return peer->role == DRBD_ROLE_PRIMARY &&

@@ -564,6 +564,33 @@ static bool drbd_sizes_must_reconnect_84(struct drbd_peer_device *pd,
 }
 
 /*
+ * Connected disks without data keep each other at their common size: none
+ * follows the growth of another. If a peer with data needs a larger size, leave
+ * them. They adopt that size in their next handshake, or are refused.
+ */
+static void drbd_sizes_leave_dataless(struct drbd_device *dev,
+				      const struct size_exchange *x)
+{
+	int node;
+
+	if (x->here.has_data || x->here.in_use || !x->offer.has_data ||
+	    x->offer.c_size <= x->here.current_size ||
+	    x->offer.c_size > x->here.own_max)
+		return;
+	guard(rcu)();
+	guard(spinlock_irq)(&dev->res->st.lock);
+	for (node = 0; node < DRBD_NODES; node++) {
+		struct drbd_peer_device *pd = drbd_device_peer(dev, node);
+
+		if (!pd || drbd_pd_repl(pd) < DRBD_R_ESTABLISHED ||
+		    drbd_pd_state(pd)->old.disk != DRBD_D_INCONSISTENT)
+			continue;
+		drbd_info(pd, "reconnecting to grow to the size of another peer\n");
+		drbd_transport_abort(pd->conn->transport);
+	}
+}
+
+/*
  * Agree on size and logical block size with a connecting peer, whose first
  * @state says how much its sizes count. Bitmaps and writes need the same size
  * on both sides, so the handshake is repeated until both announce the same. An
@@ -614,6 +641,7 @@ int drbd_sizes_handshake(struct drbd_peer_device *pd,
 				     x.here.current_size, x.offer.c_size);
 		return -EPROTO;
 	}
+	drbd_sizes_leave_dataless(pd->dev, &x);
 	/* Other peers reply with P_SIZES if their disks have grown. */
 	if (smaller && x.offer.has_data && x.here.smallest_attached)
 		drbd_send_sizes_to_peers(pd->dev, 0);

@@ -16,9 +16,6 @@
 #include "../state/vector_rules.h"
 #include "cluster.h"
 
-/* First protocol version that can start a resync of only the marked blocks */
-#define PROTO_KEEP_BITS	120
-
 struct repl_change {
 	struct drbd_peer_device *pd;
 	enum drbd_repl repl;
@@ -81,7 +78,7 @@ static int drbd_invalidate_start_resync(struct drbd_cmd *cmd,
 	/* The state rules would silently drop such a resync. */
 	if (!drbd_peer_has_disk(pd))
 		return DRBD_SS_NO_REMOTE_DISK;
-	if (!all && pd->conn->link.version < PROTO_KEEP_BITS) {
+	if (!all && pd->conn->link.version < DRBD_PROTO_KEEP_BITS) {
 		drbd_cmd_text(cmd, "Need protocol level 120 to initiate bitmap based resync");
 		return DRBD_ERR_APV_TOO_LOW;
 	}
@@ -181,7 +178,7 @@ void drbd_resync_differing_peers(struct drbd_device *dev)
 		if (!to.pd)
 			continue;
 		if (!READ_ONCE(to.pd->resync.recheck.differs) ||
-		    conn->link.version < PROTO_KEEP_BITS) {
+		    conn->link.version < DRBD_PROTO_KEEP_BITS) {
 			rv = DRBD_SS_NOTHING_TO_DO;
 		} else if (!down_trylock(&res->change)) {
 			rv = drbd_change_cluster(res, &own);

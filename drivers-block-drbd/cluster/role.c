@@ -18,6 +18,7 @@
 #include "../io/io.h"
 #include "../meta/meta.h"
 #include "../net/net.h"
+#include "../resync/exchange_rules.h"
 #include "../state/change_rules.h"
 #include "../state/log.h"
 #include "cluster.h"
@@ -333,6 +334,66 @@ static bool drbd_fence_for_promotion(struct drbd_connection *conn, bool force,
 	return false;
 }
 
+/*
+ * May a third disk have made the absent, Outdated @pd UpToDate again? Not if
+ * this node has seen it stay away, or if the UUIDs show that it is still left
+ * behind in an older generation.
+ */
+static bool drbd_peer_may_be_revived(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	const struct drbd_uuids *ids = &pd->dev->uuids;
+	const struct drbd_state_pd *sp;
+	int node = pd->conn->node_id;
+	int n;
+
+	guard(spinlock_irq)(&st->lock);
+	sp = drbd_pd_state(pd);
+	if (!sp || sp->old.repl != DRBD_R_OFF || sp->old.forced_out ||
+	    sp->old.disk > DRBD_D_OUTDATED ||
+	    st->s.old.role == DRBD_ROLE_PRIMARY ||
+	    pd->dev->res->cluster.still_away & drbd_node_mask(node) ||
+	    pd->conn->conf.fencing_policy == DRBD_FENCING_DONT_CARE)
+		return false;
+	/* Do not take away a quorum that relies on this state. */
+	if (st->s.quorum_on && !(pd->dev->doubted & drbd_node_mask(node)))
+		return false;
+	for (n = 0; n < DRBD_NODES; n++) {
+		struct drbd_peer_device *third = drbd_device_peer(pd->dev, n);
+		bool behind = ids->slots[node].uuid;
+
+		sp = third ? drbd_pd_state(third) : NULL;
+		if (!sp || !sp->bitmap ||
+		    (sp->old.repl == DRBD_R_OFF &&
+		     sp->old.disk <= DRBD_D_OUTDATED))
+			continue;
+		if (sp->old.repl != DRBD_R_OFF && third->uuids_valid &&
+		    sp->old.disk >= DRBD_D_OUTDATED &&
+		    (!behind ||
+		     drbd_uuid_is_behind(ids, third->uuids.current_uuid)))
+			behind = third->uuids.bitmap[node];
+		if (!behind)
+			return true;
+	}
+	return false;
+}
+
+/* Have the promotion fence such peers again; one may even be Primary by now. */
+static void drbd_forget_revived_peers(struct drbd_resource *res)
+{
+	struct drbd_connection *conn;
+	struct drbd_peer_device *pd;
+
+	drbd_for_each_connection(res, conn) {
+		u64 mask = drbd_node_mask(conn->node_id);
+
+		drbd_for_each_peer_device(conn, pd) {
+			if (drbd_peer_may_be_revived(pd))
+				drbd_forget_outdated_peers(pd->dev, mask);
+		}
+	}
+}
+
 /* Fence unreachable peers, and return the next step. */
 static enum drbd_role_step drbd_role_fence_peers(struct drbd_resource *res,
 						 struct drbd_role_change *role,
@@ -379,6 +440,8 @@ static enum drbd_rv __drbd_set_role(struct drbd_resource *res,
 	if (!role->unpinged && !drbd_role_prepare_attempt(res, role->primary))
 		return DRBD_SS_INTERRUPTED;
 	for (;;) {
+		if (role->primary && !role->fenced)
+			drbd_forget_revived_peers(res);
 		before = drbd_count_up_to_date(res);
 		changes = READ_ONCE(res->st.changes);
 		rv = drbd_try_set_role(res, role, own);
@@ -822,6 +885,7 @@ static bool drbd_fence_apply_exit_code(struct drbd_connection *conn, int code,
 	drbd_fence_result(code, fc.fencing, fc.best_disk, &result);
 	best = drbd_fence_propose_result(conn, &result);
 	res->cluster.fenced |= drbd_node_mask(conn->node_id);
+	res->cluster.still_away |= drbd_node_mask(conn->node_id);
 	rv = drbd_change_end(&chg);
 	if (result.broken || result.against_policy)
 		drbd_err(conn, "fence-peer helper returned %d (%s)\n", code,

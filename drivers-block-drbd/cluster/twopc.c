@@ -4,13 +4,9 @@
  *
  * The state machine handles one event at a time under the state lock, so it
  * sees a consistent state, and returns a list of actions. These may sleep and
- * run under &drbd_cluster.mutex, so lists do not interleave.
- *
- * Replies and lost connections are reported in atomic context, and deferred to
- * a work item.
- *
- * Requests are handled directly by the receiver, because the packets after them
- * depend on the outcome.
+ * run under &drbd_cluster.mutex, so lists do not interleave. Replies and lost
+ * connections are reported in atomic context, and deferred to a work item. The
+ * receiver handles requests itself, as later packets depend on the outcome.
  */
 
 #include <linux/bitfield.h>
@@ -22,6 +18,7 @@
 #include "../meta/meta.h"
 #include "../net/net.h"
 #include "../resync/exchange_rules.h"
+#include "../resync/resync.h"
 #include "../state/flag_rules.h"
 #include "../state/log.h"
 #include "../state/trace.h"
@@ -390,6 +387,7 @@ static void drbd_twopc_propose(struct drbd_resource *res,
 	}
 	st->s.new.members = apply->members;
 	cl->reached = apply->members & ~apply->departed;
+	cl->still_away &= drbd_twopc_is_connect(msg) ? 0 : ~cl->reached;
 	cl->last_primaries = apply->primary_nodes ?: cl->last_primaries;
 	if (apply->peer_outdated)
 		drbd_twopc_outdate_peer(res, msg->initiator);
@@ -419,17 +417,17 @@ static void drbd_twopc_drop_departed(struct drbd_states *st, u64 departed)
 }
 
 /*
- * Our COMMIT has changed the peer's replication state, but our own change has
- * failed. The peer would wait for us forever; only a reconnect undoes that.
+ * @msg may have changed the replication state of the peer @node, but not ours.
+ * The peer would wait for us forever; only a reconnect undoes that.
  */
-static void drbd_twopc_drop_target(struct drbd_resource *res,
-				   const struct drbd_twopc_msg *msg)
+static void drbd_twopc_drop_peer(struct drbd_resource *res, int node,
+				 const struct drbd_twopc_msg *msg)
 {
 	struct drbd_connection *conn;
 
 	if (drbd_twopc_conn_value(msg) <= DRBD_R_ESTABLISHED)
 		return;
-	conn = drbd_connection_find(res, msg->target);
+	conn = drbd_connection_find(res, node);
 	if (!conn)
 		return;
 	drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
@@ -442,11 +440,10 @@ drbd_twopc_commit_local(struct drbd_resource *res,
 			const struct drbd_twopc_apply *apply)
 {
 	struct drbd_local_change *own = res->cluster.own;
-	unsigned int flags = DRBD_CHG_PREPARED;
+	unsigned int flags = DRBD_CHG_PREPARED, d;
 	bool recovers = false;
 	struct drbd_change chg;
 	enum drbd_rv rv;
-	unsigned int d;
 
 	if (apply->initiator)
 		flags = DRBD_CHG_OWN_TWOPC | own->flags;
@@ -472,6 +469,8 @@ drbd_twopc_commit_local(struct drbd_resource *res,
 	else
 		chg.cause = "remote";
 	drbd_twopc_propose(res, msg, apply);
+	drbd_resync_refuse_older_source(&chg, msg->volume, apply->initiator ?
+					msg->target : msg->initiator);
 	for (d = 0; apply->confirm && d < res->st.s.ndev; d++)
 		recovers |= res->st.s.dev[d].old.disk == DRBD_D_OUTDATED &&
 			    res->st.s.dev[d].new.disk == DRBD_D_UP_TO_DATE;
@@ -489,7 +488,7 @@ drbd_twopc_commit_local(struct drbd_resource *res,
 	if (rv >= DRBD_SS_SUCCESS)
 		drbd_handshake_applied(res);
 	if (rv < DRBD_SS_SUCCESS && apply->initiator)
-		drbd_twopc_drop_target(res, msg);
+		drbd_twopc_drop_peer(res, msg->target, msg);
 	if (rv >= DRBD_SS_SUCCESS && apply->departed)
 		drbd_twopc_drop_departed(&res->st, apply->departed);
 	drbd_md_sync_all(res);
@@ -607,7 +606,7 @@ static void drbd_volumes_twopc_ended(struct drbd_resource *res)
 		drbd_outdate_if_behind(dev);
 		drbd_resync_request_recheck(dev);
 	}
-	spin_lock_irq(&res->st.lock);
+	guard(spinlock_irq)(&res->st.lock);
 	for (d = 0; d < s->ndev; d++) {
 		dev = xa_load(&res->devices, s->dev[d].volume);
 		if (!dev || !dev->exposed_later)
@@ -617,7 +616,6 @@ static void drbd_volumes_twopc_ended(struct drbd_resource *res)
 					      s->old.role);
 		dev->exposed_later = 0;
 	}
-	spin_unlock_irq(&res->st.lock);
 }
 
 static void drbd_twopc_run_action(struct drbd_resource *res,
@@ -701,7 +699,10 @@ static void drbd_twopc_run_action(struct drbd_resource *res,
 					   &f->size);
 		break;
 	case DRBD_TWOPC_IN_DOUBT:
-		drbd_resize_in_doubt(res, a->msg.volume);
+		if (a->msg.resize)
+			drbd_resize_in_doubt(res, a->msg.volume);
+		else
+			drbd_twopc_drop_peer(res, a->msg.initiator, &a->msg);
 		break;
 	case DRBD_TWOPC_SEND_84:
 		drbd_send_request_84(res, a->node, &a->msg);
@@ -717,7 +718,7 @@ static bool drbd_twopc_next_actions(struct drbd_resource *res,
 
 	if (!f->unsent && !f->checked && !f->sized && !f->applied)
 		return false;
-	spin_lock_irq(&res->st.lock);
+	guard(spinlock_irq)(&res->st.lock);
 	drbd_twopc_fill_env(res, &env);
 	if (f->unsent) {
 		drbd_twopc_send_failed(&cl->tp, &env, f->unsent, &cl->acts);
@@ -733,7 +734,6 @@ static bool drbd_twopc_next_actions(struct drbd_resource *res,
 		f->applied = false;
 		drbd_twopc_applied(&cl->tp, &env, f->rv, &cl->acts);
 	}
-	spin_unlock_irq(&res->st.lock);
 	return true;
 }
 
@@ -751,6 +751,7 @@ static void drbd_twopc_run_actions(struct drbd_resource *res,
 		mutex_lock(&cl->role_mutex);
 	WRITE_ONCE(cl->action_task, current);
 	do {
+		drbd_outdate_ahead(res, NULL);
 		for (i = 0; i < cl->acts.n; i++)
 			drbd_twopc_run_action(res, &cl->acts.action[i], f);
 	} while (drbd_twopc_next_actions(res, f));
@@ -958,11 +959,13 @@ int drbd_cluster_request_84(struct drbd_connection *conn,
 	}
 	if (agreed && drbd_twopc_is_disconnect(&msg))
 		set_bit(DRBD_CONN_PEER_LEAVING, &conn->flags);
+	drbd_outdate_ahead(conn->res, agreed ? &msg : NULL);
 	err = drbd_send_packet(conn, connection ? DRBD_P_CONN_ST_CHG_REPLY :
 						  DRBD_P_STATE_CHG_REPLY,
 			       p->head.vnr, &reply, NULL, 0);
 	if (!err && agreed)
 		drbd_apply_request_84(conn, &msg, connection);
+	drbd_outdate_ahead(conn->res, NULL);
 	return err;
 }
 
@@ -1050,7 +1053,7 @@ static void drbd_twopc_work(struct work_struct *work)
 	u64 lost;
 	int node;
 
-	mutex_lock(&cl->mutex);
+	guard(mutex)(&cl->mutex);
 	spin_lock_irq(&res->st.lock);
 	lost = cl->lost;
 	cl->lost = 0;
@@ -1068,7 +1071,6 @@ static void drbd_twopc_work(struct work_struct *work)
 		drbd_twopc_lost(&cl->tp, &env, node, &cl->acts);
 		drbd_twopc_event_end(res);
 	}
-	mutex_unlock(&cl->mutex);
 }
 
 void drbd_cluster_conn_lost(struct drbd_resource *res, int node_id)
@@ -1085,6 +1087,10 @@ void drbd_cluster_handshake_progress(struct drbd_connection *conn)
 	struct drbd_resource *res = conn->res;
 	struct drbd_twopc_env env;
 
+	/* The peer must not preserve a quorum that rests on half-open links. */
+	if (READ_ONCE(conn->hs.complete) && READ_ONCE(res->opts.quorum) &&
+	    !drbd_ping_peers(res))
+		return;
 	guard(mutex)(&res->cluster.mutex);
 	drbd_twopc_event_begin(res, &env);
 	drbd_twopc_handshake_progress(&res->cluster.tp, &env, conn->node_id,
@@ -1160,8 +1166,7 @@ static void drbd_twopc_fill_request(const struct drbd_states *st,
 {
 	const struct drbd_state_vector *s = &st->s;
 	int c = drbd_states_conn(st, cw->target);
-	unsigned int conn = 0;
-	unsigned int d;
+	unsigned int conn = 0, d;
 
 	req->volume = cw->volume;
 	req->target = cw->target;
@@ -1234,8 +1239,7 @@ static bool drbd_twopc_start_attempt(struct drbd_resource *res,
 	struct drbd_cluster *cl = &res->cluster;
 	struct drbd_state_cw cw = { .kind = DRBD_CW_NONE };
 	struct drbd_state_vector *s = &res->st.s;
-	unsigned int attempt = own->req.attempt;
-	unsigned int d;
+	unsigned int attempt = own->req.attempt, d;
 	struct drbd_twopc_env env;
 	struct drbd_change chg;
 	struct twopc_followup f = {};

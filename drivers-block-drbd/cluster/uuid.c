@@ -108,7 +108,8 @@ static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 		weak |= drbd_node_mask(dev->res->node_id);
 	/* If disks are @behind, take a successor of @uuid to stay ahead. */
 	behind = drbd_uuid_false_equals(&dev->uuids, &env, weak);
-	if (drbd_uuid_overtaken(&dev->uuids, &env, uuid))
+	if (drbd_uuid_overtaken(&dev->uuids, &env, uuid) ||
+	    drbd_new_uuid_succeeds(dev, weak))
 		dev->md_dirty |= drbd_uuid_push_history(&dev->uuids, uuid);
 	else
 		drbd_uuid_received_new_current(&dev->uuids, &env,
@@ -143,9 +144,38 @@ static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 	drbd_send_uuids_to_nodes(dev, r.tell);
 }
 
-static void drbd_set_exposed_uuid(struct drbd_device *dev, u64 uuid)
+/* Does this Primary write without a disk that is not among the @weak ones? */
+static noinline_for_stack bool drbd_misses_disk(struct drbd_device *dev,
+						u64 weak)
+{
+	struct drbd_uuid_env env;
+	int n;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	drbd_volume_uuid_env(dev, &env);
+	for (n = 0; env.role == DRBD_ROLE_PRIMARY && n < DRBD_NODES; n++) {
+		if (env.peer[n].configured && !env.peer[n].no_bitmap &&
+		    !drbd_uuid_connected(&env.peer[n]) &&
+		    !(weak & drbd_node_mask(n)))
+			return true;
+	}
+	return false;
+}
+
+/* Only a Primary tells which nodes its current UUID has left behind. */
+static u64 drbd_peer_weak_nodes(struct drbd_peer_device *pd)
+{
+	return pd->state.role == DRBD_ROLE_PRIMARY ? pd->uuids.node_mask : 0;
+}
+
+/* Expose a peer's @uuid, which all but the @weak nodes may have too. */
+static void drbd_set_exposed_uuid(struct drbd_device *dev, u64 uuid, u64 weak)
 {
 	guard(spinlock_irq)(&dev->res->st.lock);
+	if (!drbd_uuid_equal(uuid, dev->uuids.exposed) &&
+	    drbd_misses_disk(dev, weak))
+		drbd_req_state(dev)->old.want_new_uuid = true;
 	drbd_uuid_set_exposed(&dev->uuids, uuid, dev->res->st.s.old.role);
 	dev->exposed_later = 0;
 }
@@ -361,6 +391,13 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 	pd->hs_outdate |= !!(todo & DRBD_RECV_OUTDATE_CONNECT);
 	if (todo & DRBD_RECV_OUTDATE)
 		dev->seen_by_peer = uuid;
+	if (todo & DRBD_RECV_EXPOSE &&
+	    !drbd_uuid_equal(uuid, dev->uuids.exposed)) {
+		dev->exposed.followed = uuid;
+		/* The sender's own disk may have got it before it failed. */
+		dev->exposed.followed_weak =
+			weak & ~drbd_node_mask(pd->conn->node_id);
+	}
 	drbd_note_peer_ahead(pd, env.disk);
 	spin_unlock_irq(&st->lock);
 	if (todo & DRBD_RECV_FORK)
@@ -371,8 +408,10 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 		drbd_adopt_new_current_uuid(pd, uuid, weak);
 	if (todo & DRBD_RECV_OUTDATE && !drbd_third_node_promotes(pd->conn))
 		drbd_outdate_if_behind(dev);
-	if (todo & DRBD_RECV_EXPOSE)
-		drbd_set_exposed_uuid(dev, uuid);
+	if (todo & DRBD_RECV_EXPOSE) {
+		drbd_set_exposed_uuid(dev, uuid, weak);
+		drbd_expose_later_uuid(dev);
+	}
 	if (todo & DRBD_RECV_DECLINE)
 		drbd_send_uuids(pd, 0);
 	drbd_resync_request_recheck(dev);
@@ -435,6 +474,7 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 	    got->flags & DRBD_UUID_FLAG_NEW_DATAGEN)
 		pd->questions.n = 0;
 	pd->hs_uuids = true;
+	dev->exposed.followed_weak &= ~drbd_node_mask(node);
 	sp = drbd_pd_state(pd);
 	if (!sp)
 		return 0;
@@ -445,7 +485,8 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 	if (connecting && env.role == DRBD_ROLE_PRIMARY &&
 	    drbd_uuid_equal(got->current_uuid, dev->uuids.exposed))
 		sd->old.want_new_uuid = true;
-	ctx.due = sd->old.want_new_uuid;
+	/* The peer has yet to get the UUID of a running rotation. */
+	ctx.due = sd->old.want_new_uuid && !dev->generating;
 	ctx.two_primaries = pd->conn->conf.two_primaries;
 	ctx.twopc = dev->res->cluster.tp.state != DRBD_TWOPC_IDLE;
 	ctx.stable_source =
@@ -458,6 +499,10 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 	    !pd->uuids.dirty_bits && !connecting && !dev->outdated)
 		sp->old.got_stable = true;
 	todo = drbd_uuid_received(&dev->uuids, &env, node, &ctx);
+	/* A disk that only we have lost still takes a rotation of our own. */
+	if (todo & DRBD_RECV_CANCEL_ROTATE &&
+	    drbd_misses_disk(dev, drbd_peer_weak_nodes(pd)))
+		todo &= ~(DRBD_RECV_CANCEL_ROTATE | DRBD_RECV_EXPOSE_LATER);
 	if (todo & DRBD_RECV_NEW_CURRENT &&
 	    drbd_uuid_rotation_crossed(&dev->uuids, &env, node)) {
 		todo &= ~DRBD_RECV_NEW_CURRENT;
@@ -470,7 +515,7 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 }
 
 /* Disconnected peers were resynced by others: forget their disk states. */
-static void drbd_forget_outdated_peers(struct drbd_device *dev, u64 nodes)
+void drbd_forget_outdated_peers(struct drbd_device *dev, u64 nodes)
 {
 	struct drbd_states *st = &dev->res->st;
 	struct drbd_change chg;
@@ -579,7 +624,8 @@ static bool drbd_recheck_suffices(struct drbd_peer_device *pd,
 	u64 missed = dev->crash_owed | dev->orphaned | dev->left_out;
 	int node = pd->conn->node_id;
 
-	return pd->conn->link.version >= 120 && !pd->resync.recheck.differs &&
+	return pd->conn->link.version >= DRBD_PROTO_KEEP_BITS &&
+	       !pd->resync.recheck.differs &&
 	       pd->state.disk == DRBD_D_UP_TO_DATE &&
 	       drbd_uuid_equal(pd->uuids.current_uuid,
 			       dev->uuids.current_uuid) &&
@@ -947,9 +993,12 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
 	drbd_md_sync(dev);
 	drbd_send_uuids_to_nodes(dev, tell);
 	if (todo & DRBD_RECV_EXPOSE)
-		drbd_set_exposed_uuid(dev, uuids->current_uuid);
+		drbd_set_exposed_uuid(dev, uuids->current_uuid,
+				      drbd_peer_weak_nodes(pd));
 	if (todo & DRBD_RECV_CANCEL_ROTATE)
 		drbd_cancel_new_uuid(dev);
+	if (pd->conn->conf.two_primaries && !connecting)
+		drbd_expose_later_uuid(dev);
 	if (todo & DRBD_RECV_RAISE_PEER && !connecting)
 		drbd_set_peer_up_to_date(pd);
 	if (todo & DRBD_RECV_REPLY && READ_ONCE(pd->claim_later))

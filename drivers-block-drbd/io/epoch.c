@@ -688,7 +688,8 @@ bool drbd_defer_uuids(struct drbd_peer_device *pd, bool got_stable)
 
 	guard(spinlock_irq)(&st->lock);
 	d = drbd_states_dev(st, pd->dev->volume);
-	if (!r->oos_queued || !drbd_repl_is_source(drbd_pd_repl(pd)) ||
+	if (!r->oos_queued ||
+	    !drbd_resync_peer_is_target(drbd_pd_repl(pd), pd->last_conn) ||
 	    !drbd_state_device_stable(&st->s, d, DRBD_OLD))
 		return false;
 	r->uuids_due = true;
@@ -933,7 +934,7 @@ void drbd_peer_writes_forget(struct drbd_device *dev)
 
 /*
  * Set the bits of the writes from @node that have no peer ack yet: a new sync
- * target is about to get the bitmap, or @node has been demoted.
+ * target is about to get the bitmap, or @node has been demoted or lost.
  */
 void drbd_peer_writes_set_oos(struct drbd_resource *res, int node, int volume)
 {

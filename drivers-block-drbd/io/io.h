@@ -268,6 +268,8 @@ bool drbd_volume_new_uuid(struct drbd_device *dev, bool forced);
 void drbd_new_uuid_after_conn_loss(struct drbd_device *dev, bool rebooted);
 void drbd_outdate_disk(struct drbd_device *dev, const char *cause);
 void drbd_cancel_new_uuid(struct drbd_device *dev);
+bool drbd_new_uuid_succeeds(struct drbd_device *dev, u64 weak);
+void drbd_expose_later_uuid(struct drbd_device *dev);
 void drbd_send_uuids_to_connected(struct drbd_device *dev, u64 nodes, u64 flags,
 				  u64 exposed, u64 weak);
 

@@ -19,6 +19,16 @@
 #include "../state/log.h"
 #include "io.h"
 
+/*
+ * A due rotation may be dropped because of the UUID that is exposed now. That
+ * says nothing of our last one, so drbd_expose_later_uuid() must not use it.
+ */
+static void drbd_forget_own_uuid(struct drbd_device *dev)
+{
+	if (!drbd_uuid_equal(dev->exposed.newest, dev->uuids.exposed))
+		dev->exposed.newest = 0;
+}
+
 /* Cancel a pending request for a new current UUID. */
 void drbd_cancel_new_uuid(struct drbd_device *dev)
 {
@@ -31,6 +41,7 @@ void drbd_cancel_new_uuid(struct drbd_device *dev)
 		sd->old.want_new_uuid = false;
 		sd->new.want_new_uuid = false;
 	}
+	drbd_forget_own_uuid(dev);
 	spin_unlock_irq(&st->lock);
 	wake_up_all(&st->wait);
 }
@@ -90,6 +101,7 @@ static void drbd_new_uuid_diskless(struct drbd_device *dev)
 	guard(mutex)(&dev->res->cluster.role_mutex);
 	spin_lock_irq(&dev->res->st.lock);
 	drbd_volume_uuid_env(dev, &env);
+	drbd_forget_own_uuid(dev);
 	if (env.role == DRBD_ROLE_PRIMARY &&
 	    drbd_diskless_must_rotate(&dev->uuids, &env, &dev->exposed,
 				      dev->conf.intentional_diskless)) {
@@ -179,6 +191,69 @@ static u64 drbd_uuid_unconfirmed_peers(const struct drbd_uuids *ids)
 	return nodes;
 }
 
+/*
+ * Another Primary sends a new UUID. Can ours, which is still being stored, be
+ * its successor? If we dropped ours, and the disk failed, it could be left with
+ * a UUID that no peer knows. Ours must leave behind all the @weak disks too.
+ */
+bool drbd_new_uuid_succeeds(struct drbd_device *dev, u64 weak)
+{
+	const struct drbd_uuids *ids = &dev->uuids;
+	int node;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	for (node = 0; node < DRBD_NODES; node++) {
+		if (weak & drbd_node_mask(node) && !ids->slots[node].uuid &&
+		    ids->slots[node].flags & DRBD_MDF_HAVE_BITMAP)
+			return false;
+	}
+	return dev->unannounced && dev->unannounced == ids->current_uuid &&
+	       drbd_req_disk(dev) == DRBD_D_UP_TO_DATE &&
+	       !(weak & drbd_node_mask(ids->self));
+}
+
+/*
+ * If the new UUIDs of two diskless Primaries cross, the disks may order them
+ * differently than this node did. Expose the one that all UpToDate disks have
+ * as the later one. If that is the other Primary's, it must have left all other
+ * disks behind, or one of them could have it and lack our writes.
+ */
+void drbd_expose_later_uuid(struct drbd_device *dev)
+{
+	const struct drbd_exposed_uuid *exposed = &dev->exposed;
+	u64 uuid = 0, others = 0;
+	struct drbd_uuid_env env;
+	int node;
+
+	guard(spinlock_irq)(&dev->res->st.lock);
+	drbd_volume_uuid_env(dev, &env);
+	if (env.role != DRBD_ROLE_PRIMARY || env.disk >= DRBD_D_NEGOTIATING)
+		return;
+	for (node = 0; node < DRBD_NODES; node++) {
+		const struct drbd_uuid_peer *peer = &env.peer[node];
+		const struct drbd_peer_uuids *view = peer->uuids;
+
+		if (!drbd_uuid_connected(peer) ||
+		    peer->disk != DRBD_D_UP_TO_DATE) {
+			if (peer->configured && !peer->no_bitmap)
+				others |= drbd_node_mask(node);
+			continue;
+		}
+		if (!view || !drbd_peer_has_uuid(view, dev->uuids.exposed) ||
+		    (uuid && !drbd_uuid_equal(view->current_uuid, uuid)))
+			return;
+		uuid = view->current_uuid;
+	}
+	if (drbd_uuid_unset(uuid) ||
+	    drbd_uuid_equal(uuid, dev->uuids.current_uuid))
+		return;
+	if (drbd_uuid_equal(uuid, exposed->newest) ||
+	    (drbd_uuid_equal(uuid, exposed->followed) &&
+	     !(others & ~exposed->followed_weak)))
+		drbd_uuid_set_exposed(&dev->uuids, uuid, env.role);
+}
+
 static void drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 {
 	struct drbd_states *st = &dev->res->st;
@@ -203,6 +278,7 @@ static void drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 		drbd_uuid_set_exposed(&dev->uuids, dev->uuids.current_uuid,
 				      st->s.old.role);
 		dev->md_dirty = true;
+		dev->unannounced = forced ? 0 : dev->uuids.current_uuid;
 		drbd_senders_close_epoch(dev->res);
 	}
 	/*
@@ -219,6 +295,8 @@ static void drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 	if (!made)
 		return;
 	drbd_md_sync(dev);
+	scoped_guard(spinlock_irq, &st->lock)
+		dev->unannounced = 0;
 	if (drbd_new_uuid_revert(dev, old))
 		return;
 	drbd_info(dev, "new current UUID %016llX\n", dev->uuids.current_uuid);

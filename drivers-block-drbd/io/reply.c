@@ -712,6 +712,32 @@ static bool drbd_target_timeout_check(struct drbd_connection *conn)
 }
 
 /*
+ * The peer gets no state reports while drbd_md_store_outdated() waits for the
+ * disk. Returns true if the connection needs to be checked again.
+ */
+static bool drbd_outdating_timeout_check(struct drbd_connection *conn)
+{
+	u64 limit = drbd_net_timeout(conn);
+	bool watch = false, expired = false;
+	struct drbd_device *dev;
+
+	drbd_for_each_device(conn->res, dev) {
+		guard(spinlock_irq)(&conn->res->st.lock);
+		if (!dev->outdating_since)
+			continue;
+		watch = true;
+		expired |= get_jiffies_64() - dev->outdating_since > limit;
+	}
+	if (expired && limit && drbd_conn_cstate(conn) == DRBD_C_CONNECTED) {
+		drbd_warn(conn, "failed to store the local disk state within %u.%u s x %u (timeout x ko-count)\n",
+			  conn->conf.timeout / 10, conn->conf.timeout % 10,
+			  conn->conf.ko_count);
+		drbd_conn_lost(conn, DRBD_C_TIMEOUT);
+	}
+	return watch;
+}
+
+/*
  * Submission time of the oldest request on the disk, or 0. Discards are issued
  * one at a time, so those still queued don't count.
  */
@@ -822,6 +848,7 @@ void drbd_timeout_work(struct work_struct *work)
 		if (drbd_net_timeout_expired(conn))
 			drbd_conn_lost(conn, DRBD_C_TIMEOUT);
 		more |= drbd_target_timeout_check(conn);
+		more |= drbd_outdating_timeout_check(conn);
 	}
 	drbd_for_each_device(res, dev)
 		more |= drbd_disk_timeout_check(dev);

@@ -538,8 +538,7 @@ void drbd_req_free(struct drbd_req *req)
 	if (req->bvecs != req->inline_bvecs)
 		kfree(req->bvecs);
 	mempool_free(req, req_pool);
-	if (!--dev->requests && wq_has_sleeper(&dev->res->st.wait))
-		wake_up_all(&dev->res->st.wait);
+	drbd_device_request_done(dev);
 }
 
 /* The device may be freed as soon as the state lock is dropped. */
@@ -547,7 +546,7 @@ void drbd_device_request_done(struct drbd_device *dev)
 {
 	lockdep_assert_held(&dev->res->st.lock);
 
-	if (!--dev->requests)
+	if (!--dev->requests && wq_has_sleeper(&dev->res->st.wait))
 		wake_up_all(&dev->res->st.wait);
 }
 

@@ -4,7 +4,8 @@
  *
  * UUIDs, flags and sizes are kept in memory under the state lock, and written
  * out by drbd_md_sync(). A UUID rotation of this disk is written before peers
- * are told. The flags of a state change are written after its P_STATE is sent.
+ * are told. The flags of a state change are written after its P_STATE is sent,
+ * except by drbd_md_store_outdated().
  */
 
 #include <linux/blkdev.h>
@@ -179,6 +180,28 @@ u64 drbd_bm_partial_nodes(const struct drbd_device *dev)
 }
 
 /*
+ * Is the resync of a new area about to make this disk Inconsistent? Its bits
+ * for the other peers then cover that area, for which it has no data yet.
+ */
+static bool drbd_awaits_new_area(struct drbd_device *dev,
+				 const struct drbd_uuid_env *env)
+{
+	struct drbd_connection *conn;
+	struct drbd_peer_device *pd;
+	unsigned long node;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	xa_for_each(&dev->res->connections, node, conn) {
+		pd = xa_load(&conn->peer_devices, dev->volume);
+		if (pd && pd->resync.start_direct && pd->resync.start_target &&
+		    env->peer[node].repl == DRBD_R_ESTABLISHED)
+			return true;
+	}
+	return false;
+}
+
+/*
  * Update the peer's bit in &drbd_device.settled. Call with @got_stable before
  * sending DRBD_UUID_FLAG_GOT_STABLE, which sets the bit if we claim newer data
  * than the peer. Call without it once the UUIDs have been compared, which
@@ -198,6 +221,7 @@ void drbd_uuid_mark_settled(struct drbd_peer_device *pd, bool got_stable)
 		bool bits = drbd_oos_from_writes(dev, node);
 
 		drbd_volume_uuid_env(dev, &env);
+		bits &= !drbd_awaits_new_area(dev, &env);
 		pd->claim_later = false;
 		if (drbd_uuid_claims_newer(&dev->uuids, &env, node, bits))
 			dev->settled |= drbd_node_mask(node);
@@ -327,6 +351,8 @@ static u32 drbd_md_storable_flags(struct drbd_device *dev, bool *all)
 	lockdep_assert_held(&dev->res->st.lock);
 
 	*all = flags == wanted;
+	if (dev->res->cluster.leaving)
+		flags &= ~DRBD_MDF_WAS_UP_TO_DATE;
 	return flags;
 }
 
@@ -429,6 +455,7 @@ static void drbd_md_mark_moving(struct drbd_sb *sb)
 int drbd_md_write_superblock(struct drbd_device *dev,
 			     struct drbd_backing *backing, bool moving)
 {
+	bool up_to_date;
 	int err = 0;
 
 	moving |= backing->torn;
@@ -439,6 +466,9 @@ int drbd_md_write_superblock(struct drbd_device *dev,
 	dev->sb.complete = backing->final ? drbd_md_complete_nodes(dev) : 0;
 	if (moving)
 		drbd_md_mark_moving(&dev->sb);
+	up_to_date = dev->sb.flags & DRBD_MDF_WAS_UP_TO_DATE;
+	if (up_to_date)
+		WRITE_ONCE(dev->md_up_to_date, true);
 	spin_unlock_irq(&dev->res->st.lock);
 	if (dev->sb.flags & DRBD_MDF_CONSISTENT)
 		err = drbd_flush_before_md(backing);
@@ -449,6 +479,8 @@ int drbd_md_write_superblock(struct drbd_device *dev,
 	if (err) {
 		guard(spinlock_irq)(&dev->res->st.lock);
 		dev->md_dirty = true;
+	} else {
+		WRITE_ONCE(dev->md_up_to_date, up_to_date);
 	}
 	return err;
 }
@@ -482,6 +514,35 @@ int drbd_md_sync(struct drbd_device *dev)
 		return -ENODEV;
 	err = drbd_md_sync_backing(dev, dev->backing);
 	drbd_put_ldev(dev);
+	return err;
+}
+
+/*
+ * A node that loses an Outdated or Inconsistent peer neither fences it nor
+ * counts it for quorum. So call this before a peer can take the disk for one of
+ * these. It writes the superblock if that still says otherwise, and fails if
+ * the disk is lost first. If the disk hangs, drbd_timeout_work() disconnects.
+ */
+int drbd_md_store_outdated(struct drbd_device *dev)
+{
+	struct drbd_resource *res = dev->res;
+	int d, err;
+	bool all;
+
+	if (!READ_ONCE(dev->md_up_to_date))
+		return 0;
+	scoped_guard(spinlock_irq, &res->st.lock) {
+		d = drbd_states_dev(&res->st, dev->volume);
+		if (drbd_md_storable_flags(dev, &all) & DRBD_MDF_WAS_UP_TO_DATE)
+			return 0;
+		if (d < 0 || res->st.s.dev[d].old.disk < DRBD_D_INCONSISTENT)
+			return -ENODEV;
+		dev->outdating_since = dev->outdating_since ?: get_jiffies_64();
+	}
+	queue_delayed_work(drbd_wq, &res->timeout_work, HZ);
+	err = drbd_md_sync(dev);
+	guard(spinlock_irq)(&res->st.lock);
+	dev->outdating_since = 0;
 	return err;
 }
 

@@ -500,9 +500,12 @@ void drbd_uuid_start_target(struct drbd_uuids *ids,
 		/* Applications see the source's data, which is newer. */
 		ids->exposed = exposed;
 		/*
-		 * Only the source may know this UUID. As a bitmap UUID, it
-		 * shows the other nodes that this disk is in its first resync.
+		 * Only the source may know this UUID. As a bitmap UUID, and
+		 * with no history, it shows the other nodes that this disk is
+		 * in its first resync. So drop the @fresh of an earlier call.
 		 */
+		memset(ids->history, 0, sizeof(ids->history));
+		drbd_uuid_set_slot(ids, source, 0, 0);
 		for (n = 0; n < DRBD_NODES; n++) {
 			if (n != ids->self && n != source &&
 			    !drbd_uuid_equal(mine, view->current_uuid))

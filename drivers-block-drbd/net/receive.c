@@ -18,10 +18,33 @@
 const struct drbd_net_ops *drbd_net_ops __ro_after_init;
 
 /*
+ * A sync source takes its target for Outdated or Inconsistent from the start.
+ * Until the target has reported that, it may not have stored it, and could
+ * restart as UpToDate. If it is lost then, it must be fenced or outvoted.
+ */
+static void drbd_doubt_lost_target(struct drbd_connection *conn, int c)
+{
+	struct drbd_state_vector *s = &conn->res->st.s;
+	struct drbd_peer_device *pd;
+	struct drbd_state_pd *sp;
+	unsigned int d;
+
+	for (d = 0; d < s->ndev; d++) {
+		pd = xa_load(&conn->peer_devices, s->dev[d].volume);
+		sp = drbd_state_pd(s, d, c);
+		if (pd && sp->old.repl > DRBD_R_ESTABLISHED &&
+		    pd->state.disk != DRBD_D_INCONSISTENT &&
+		    pd->state.disk != DRBD_D_OUTDATED)
+			sp->new.disk = DRBD_D_UNKNOWN;
+	}
+}
+
+/*
  * With fencing or quorum, a Primary that commits a graceful disconnect records
  * its Secondary peer as Outdated. Make that true if the connection ends before
  * the Secondary has applied the disconnect. Call this in each state change that
- * drops the connection without a transaction.
+ * drops the connection without a transaction. It also takes back what we have
+ * only assumed about the disks of the peer.
  *
  * The Primary cannot commit unless we have voted YES or, as the initiator, have
  * decided. Nor can it later, as this state change aborts the transport.
@@ -35,6 +58,9 @@ void drbd_outdate_on_leave(struct drbd_connection *conn, int c)
 
 	lockdep_assert_held(&conn->res->st.lock);
 
+	if (sc->fencing == DRBD_FENCING_DONT_CARE && !s->quorum_on)
+		return;
+	drbd_doubt_lost_target(conn, c);
 	if (!test_bit(DRBD_CONN_PEER_LEAVING, &conn->flags) ||
 	    tp->state == DRBD_TWOPC_PREPARING ||
 	    tp->state == DRBD_TWOPC_CHECKING ||
@@ -42,8 +68,7 @@ void drbd_outdate_on_leave(struct drbd_connection *conn, int c)
 	    (tp->state == DRBD_TWOPC_REPLIED && tp->answer != DRBD_TWOPC_YES))
 		return;
 	if (s->old.role == DRBD_ROLE_PRIMARY ||
-	    sc->old.peer_role != DRBD_ROLE_PRIMARY ||
-	    (sc->fencing == DRBD_FENCING_DONT_CARE && !s->quorum_on))
+	    sc->old.peer_role != DRBD_ROLE_PRIMARY)
 		return;
 	for (d = 0; d < s->ndev; d++) {
 		if (s->dev[d].new.disk > DRBD_D_OUTDATED)
@@ -430,6 +455,8 @@ int drbd_conn_negotiate(struct drbd_connection *conn)
 	conn->read_ahead.len = 0;
 	conn->control_len = 0;
 	clear_bit(DRBD_CONN_PING_SENT, &conn->flags);
+	/* The loss of the last connection has settled all earlier requests. */
+	WRITE_ONCE(conn->pings, atomic_read(&conn->pings_wanted));
 	clear_bit(DRBD_CONN_PEER_LEAVING, &conn->flags);
 	clear_bit(DRBD_CONN_FORCED, &conn->flags);
 	drbd_set_recv_timeout(conn, 4);

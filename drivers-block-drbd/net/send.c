@@ -726,6 +726,10 @@ static int __drbd_send_state(struct drbd_peer_device *pd,
 	}
 	if (pd->resync.state_withheld)
 		return 0;
+	/* This only fails if the disk is lost, so @state is out of date. */
+	if ((state.disk == DRBD_D_INCONSISTENT ||
+	     state.disk == DRBD_D_OUTDATED) && drbd_md_store_outdated(pd->dev))
+		return -ESTALE;
 	body.state = drbd_wire_state_encode(&state, pd->conn->link.version);
 	WRITE_ONCE(pd->told_disk, state.disk);
 	pd->told_primary = state.role == DRBD_ROLE_PRIMARY;
@@ -761,16 +765,20 @@ static int __drbd_send_current_state(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
 	struct drbd_wire_state state = {};
-	int c, d;
+	int c, d, rv;
 
 	guard(mutex)(&pd->state_mutex);
-	spin_lock_irq(&st->lock);
-	c = drbd_states_conn(st, pd->conn->node_id);
-	d = drbd_states_dev(st, pd->dev->volume);
-	if (c >= 0 && d >= 0)
-		drbd_state_to_wire(&st->s, d, c, DRBD_OLD, &state);
-	spin_unlock_irq(&st->lock);
-	return c >= 0 && d >= 0 ? __drbd_send_state(pd, state) : 0;
+	/* After -ESTALE, the state is Failed or worse, which can be sent. */
+	do {
+		spin_lock_irq(&st->lock);
+		c = drbd_states_conn(st, pd->conn->node_id);
+		d = drbd_states_dev(st, pd->dev->volume);
+		if (c >= 0 && d >= 0)
+			drbd_state_to_wire(&st->s, d, c, DRBD_OLD, &state);
+		spin_unlock_irq(&st->lock);
+		rv = c >= 0 && d >= 0 ? __drbd_send_state(pd, state) : 0;
+	} while (rv == -ESTALE);
+	return rv;
 }
 
 /*

@@ -30,6 +30,9 @@
 #define DRBD_PROTO_9_MIN	118
 #define DRBD_PROTO_9_MAX	124
 
+/* First protocol version that can start a resync of only the marked blocks */
+#define DRBD_PROTO_KEEP_BITS	120
+
 /* The role of a disconnected peer is DRBD_ROLE_UNKNOWN. */
 enum drbd_node_role {
 	DRBD_ROLE_UNKNOWN = 0,

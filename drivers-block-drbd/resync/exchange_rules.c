@@ -581,7 +581,7 @@ u64 drbd_uuid_obsolete(const struct drbd_uuids *ids,
 		    !ids->slots[n].uuid &&
 		    (primary ? peer->disk == DRBD_D_UP_TO_DATE :
 			       peer->disk < DRBD_D_CONSISTENT ||
-			       peer->proto < 120))
+			       peer->proto < DRBD_PROTO_KEEP_BITS))
 			mask |= drbd_node_mask(n);
 	}
 	return env->role == DRBD_ROLE_PRIMARY ? 0 : mask & ~env->owed;

@@ -184,10 +184,10 @@ static bool drbd_source_has_more(struct drbd_peer_device *pd)
 }
 
 /*
- * A resync from an older generation would undo the one just finished, and leave
- * the newer UUID in the history of the older data.
+ * A resync from an older generation would undo newer writes, and leave the
+ * newer UUID in the history of the older data.
  */
-static bool drbd_source_is_older(struct drbd_peer_device *pd)
+bool drbd_source_is_older(struct drbd_peer_device *pd)
 {
 	const struct drbd_uuids *ids = &pd->dev->uuids;
 
@@ -245,6 +245,13 @@ drbd_resync_reassess_peers(struct drbd_device *dev, int d, u64 outdated)
 		int node = st->s.conn[c].node_id;
 		struct drbd_peer_device *pd = drbd_device_peer(dev, node);
 
+		/*
+		 * A Primary must go on replicating to an UpToDate disk, which
+		 * may have adopted our UUID since its last report.
+		 */
+		if (env.role == DRBD_ROLE_PRIMARY &&
+		    sp->new.disk == DRBD_D_UP_TO_DATE)
+			continue;
 		if (outdated & drbd_node_mask(node) &&
 		    sp->new.disk > DRBD_D_OUTDATED)
 			sp->new.disk = DRBD_D_OUTDATED;

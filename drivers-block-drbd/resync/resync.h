@@ -70,6 +70,8 @@ int drbd_resync_control(struct drbd_connection *conn, u32 number, int volume,
 /* start.c */
 void drbd_wait_uuid_compare(struct drbd_peer_device *pd);
 void drbd_bitmap_send(struct drbd_peer_device *pd);
+void drbd_resync_refuse_older_source(struct drbd_change *chg, int volume,
+				     int node);
 bool drbd_bitmap_give_up(struct drbd_peer_device *pd);
 bool drbd_resync_request_yield(struct drbd_peer_device *pd);
 int drbd_receive_bitmap(struct drbd_connection *conn,
@@ -93,6 +95,7 @@ bool drbd_resync_admitted(struct drbd_device *dev);
 bool drbd_any_peer_in(struct drbd_device *dev, enum drbd_repl repl);
 bool drbd_verify_finish(struct drbd_peer_device *pd);
 void drbd_resync_finish_target(struct drbd_peer_device *pd);
+bool drbd_source_is_older(struct drbd_peer_device *pd);
 int drbd_resync_finish_source(struct drbd_peer_device *pd);
 bool drbd_resync_peer_reports_end(struct drbd_peer_device *pd, u8 before,
 				  const struct drbd_wire_state *state,

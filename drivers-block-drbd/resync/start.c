@@ -208,6 +208,35 @@ static bool drbd_bitmap_may_receive(struct drbd_peer_device *pd)
 }
 
 /*
+ * A resync may have been chosen while the UUIDs were equal, and we have adopted
+ * a new one since. It would undo the writes of that generation, which may be on
+ * no other disk. So if @chg makes us the target of an older disk, let it drop
+ * the connection instead. The next handshake makes us the source.
+ */
+void drbd_resync_refuse_older_source(struct drbd_change *chg, int volume,
+				     int node)
+{
+	struct drbd_states *st = chg->st;
+	struct drbd_device *dev =
+		xa_load(&drbd_states_resource(st)->devices, volume);
+	struct drbd_peer_device *pd = dev ? drbd_device_peer(dev, node) : NULL;
+	const struct drbd_state_pd *sp = pd ? drbd_pd_state(pd) : NULL;
+
+	lockdep_assert_held(&st->lock);
+
+	if (!sp || sp->old.repl != DRBD_R_ESTABLISHED ||
+	    (sp->new.repl != DRBD_R_WF_BITMAP_T &&
+	     sp->new.repl != DRBD_R_STARTING_SYNC_T) ||
+	    drbd_req_disk(dev) <= DRBD_D_INCONSISTENT || !pd->uuids_valid ||
+	    drbd_conn_is_84(pd->conn) || !drbd_source_is_older(pd))
+		return;
+	drbd_warn(pd, "cannot resync from older data; reconnecting\n");
+	drbd_state_set_cstate(&st->s, drbd_states_conn(st, node),
+			      DRBD_C_NETWORK_FAILURE);
+	chg->flags |= DRBD_CHG_HARD;
+}
+
+/*
  * Even an unexpected source waits for our bitmap in reply. Connected nodes
  * decide on a resync from the same UUIDs, but at different times. After losing
  * a Primary, one may decide against it because it is about to resync from a
@@ -230,6 +259,8 @@ static void drbd_bitmap_join_resync(struct drbd_peer_device *pd)
 	if (sp && !refuse && sp->old.repl == DRBD_R_ESTABLISHED &&
 	    disk >= DRBD_D_INCONSISTENT)
 		sp->new.repl = DRBD_R_WF_BITMAP_T;
+	drbd_resync_refuse_older_source(&chg, pd->dev->volume,
+					pd->conn->node_id);
 	drbd_change_end(&chg);
 	if (!refuse)
 		return;
@@ -571,28 +602,6 @@ bool drbd_resync_check_grow_source(struct drbd_peer_device *pd)
 	return false;
 }
 
-/*
- * A resync from a weak node is aborted as soon as it has made the disk
- * Inconsistent, and this may be the only disk of its generation. So do not
- * start one from older data. The source can be older if it chose the resync
- * while our UUIDs were equal, and we adopted a new one from a diskless Primary
- * before we learned of that. A new handshake makes us the source.
- */
-static noinline_for_stack bool
-drbd_source_is_futile(struct drbd_peer_device *pd)
-{
-	struct drbd_uuid_env env;
-
-	guard(spinlock_irq)(&pd->dev->res->st.lock);
-	drbd_volume_uuid_env(pd->dev, &env);
-	return env.disk == DRBD_D_OUTDATED &&
-	       !drbd_uuid_data_accessible(&env) &&
-	       drbd_uuid_in_history(pd->dev->uuids.history,
-				    pd->uuids.current_uuid) &&
-	       drbd_uuid_reported_weak(&env) &
-	       drbd_node_mask(pd->conn->node_id);
-}
-
 /* The caller holds a disk reference. */
 static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 					   bool target)
@@ -607,11 +616,6 @@ static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 	bool source_84 = !target && drbd_conn_is_84(pd->conn);
 	bool admitted = drbd_resync_admitted(dev);
 
-	if (target && drbd_source_is_futile(pd)) {
-		drbd_warn(pd, "cannot resync from older data; reconnecting\n");
-		drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
-		return;
-	}
 	/* A resync that depends on another device must start paused. */
 	if (READ_ONCE(dev->disk_conf.resync_after) != DRBD_RESYNC_AFTER_NONE)
 		drbd_resync_after_update(true);

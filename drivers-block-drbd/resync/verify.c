@@ -776,7 +776,10 @@ void drbd_recheck_continue(struct drbd_peer_device *pd)
 		queue_delayed_work(drbd_wait_wq, &pd->dev->ask_work, 0);
 }
 
-/* End the request, if any. The next one follows at c-max-rate or slower. */
+/*
+ * End the request, if any. The next one follows at c-max-rate or slower. Busy
+ * applications slow that down to c-min-rate, but by at most a tick per request.
+ */
 void drbd_recheck_end_request(struct drbd_peer_device *pd)
 {
 	struct drbd_recheck *rc = &pd->resync.recheck;
@@ -788,8 +791,9 @@ void drbd_recheck_end_request(struct drbd_peer_device *pd)
 	if (!rs)
 		return;
 	ms = pd->conf.c_max_rate ? rs->bytes / pd->conf.c_max_rate : 0;
-	if (drbd_device_in_flight(pd->dev))
-		ms += DRBD_RESYNC_TICK_MS;
+	if (drbd_device_in_flight(pd->dev) && pd->conf.c_min_rate)
+		ms = clamp(rs->bytes / pd->conf.c_min_rate, ms,
+			   ms + DRBD_RESYNC_TICK_MS);
 	rc->due = jiffies + msecs_to_jiffies(ms);
 	rc->rs = NULL;
 	drbd_interval_remove(pd->dev, &rs->iv);
@@ -1101,7 +1105,7 @@ void drbd_recheck_work(struct drbd_peer_device *pd)
 		 */
 		if (!drbd_uuid_equal(pd->uuids.current_uuid,
 				     dev->uuids.current_uuid) ||
-		    (pd->conn->link.version < 120 &&
+		    (pd->conn->link.version < DRBD_PROTO_KEEP_BITS &&
 		     !drbd_conn_is_84(pd->conn))) {
 			pd->resync.todo |= DRBD_RESYNC_COMPARE;
 			drbd_resync_kick(pd, 0);

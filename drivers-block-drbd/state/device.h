@@ -115,8 +115,12 @@ struct drbd_read_counters {
  * @generation: held during a rotation of the current UUID; also taken to keep
  *   that UUID from changing
  * @generating: a rotation is in progress [S]
+ * @unannounced: new current UUID that is being stored, or 0 [S]
  * @sb: the rest of the superblock [S]
  * @md_dirty: the superblock needs writing [S]
+ * @md_up_to_date: the superblock on disk may have DRBD_MDF_WAS_UP_TO_DATE;
+ *   after the attach, changed under &drbd_backing.io
+ * @outdating_since: when drbd_md_store_outdated() began to wait, or 0 [S]
  * @md_changes: counts changes of the metadata flags [S]
  * @md_settled: @md_changes when the on-disk bitmap last covered everything in
  *   the activity log [S]
@@ -231,8 +235,11 @@ struct drbd_device {
 	u64 seen_by_peer;
 	struct mutex generation; /* new current UUID */
 	bool generating;
+	u64 unannounced;
 	struct drbd_sb sb;
 	bool md_dirty;
+	bool md_up_to_date;
+	u64 outdating_since;
 	u32 md_changes;
 	u32 md_settled;
 	struct rb_root_cached intervals;

@@ -462,7 +462,8 @@ static bool repl_serves_resync(enum drbd_repl repl)
  * not sent P_PEER_ACK yet, so their bits must be set before the bitmap is sent.
  * The cleanup after a lost Primary may run too late for that, and a demotion
  * may overtake its last P_PEER_ACK. For that reason, a running resync needs the
- * bits too when the Primary is demoted: the target then expects no more.
+ * bits too when the Primary is demoted or lost: this node reports being stable
+ * then, and the target expects no more.
  */
 static void stage_new_source(const struct drbd_state_vector *s, unsigned int d,
 			     struct drbd_effects *list)
@@ -480,10 +481,10 @@ static void stage_new_source(const struct drbd_state_vector *s, unsigned int d,
 		const struct drbd_state_conn *conn = &s->conn[c];
 		bool writes = conn->new.peer_role == DRBD_ROLE_PRIMARY ||
 			      conn->new.lost_primary_notice || s->peer_requests;
-		bool demoted = conn->old.peer_role == DRBD_ROLE_PRIMARY &&
-			       conn->new.peer_role == DRBD_ROLE_SECONDARY;
+		bool gone = conn->old.peer_role == DRBD_ROLE_PRIMARY &&
+			    conn->new.peer_role != DRBD_ROLE_PRIMARY;
 
-		if ((begins && writes) || demoted)
+		if ((begins && writes) || gone)
 			effect_append(list, DRBD_DO_PEER_WRITES_OOS,
 				      s->dev[d].volume, conn->node_id, 0);
 	}

@@ -127,6 +127,10 @@ struct drbd_exposed_uuid {
 	u64 newest;
 	/* mask of the peers that were left behind by @newest */
 	u64 absent;
+	/* UUID last exposed for another Primary */
+	u64 followed;
+	/* the nodes that @followed left behind, until they send UUIDs */
+	u64 followed_weak;
 	/* by node id, a predecessor to send in the handshake instead, or 0 */
 	u64 offers[DRBD_NODES];
 	bool had_quorum;	/* at any time since the device was created */

@@ -74,6 +74,16 @@ struct drbd_cluster {
 	 * since they were last lost; under the state lock
 	 */
 	u64 fenced;
+	/*
+	 * mask of nodes that were lost or fenced, if no commit has reached them
+	 * and no other node has come or gone since; under the state lock
+	 */
+	u64 still_away;
+	/*
+	 * store the disks as Outdated, see drbd_outdate_ahead(); changed under
+	 * both @mutex and the state lock
+	 */
+	bool leaving;
 	struct work_struct work;	/* processes @replies and @lost */
 	struct delayed_work empty_work;	/* starts empty transactions */
 	/* a "lost-peer" transaction is due; under the state lock */

@@ -145,7 +145,9 @@ static void io_job(struct life *life, void *arg)
 	struct io *io = arg;
 
 	if (io->read_only) {
+		life->peeks++;
 		bdev = sim_minor_open(minor_of(life, io->vol), BLK_OPEN_READ);
+		life->peeks--;
 		if (IS_ERR(bdev))
 			return;
 		transfer(io, bdev);

@@ -202,6 +202,7 @@ static bool request_fails(struct disk_request *rq, enum disk_fault fault)
 		return false;
 	r->armed[fault]--;
 	r->only_flush_failed = only_flush;
+	r->io_error = true;
 	rq->bio->bi_status = BLK_STS_IOERR;
 	return true;
 }
@@ -453,6 +454,15 @@ static void sb_find(struct node *n, int vol, struct drbd_sb *sb, struct drbd_md_
 		if (sb_read(n, vol, at, sb, area))
 			return;
 	failure("no superblock", "on n%d/%d", n->id, vol);
+}
+
+u64 disk_current_uuid(struct node *n, int vol)
+{
+	struct drbd_md_area area;
+	struct drbd_sb sb;
+
+	sb_find(n, vol, &sb, &area);
+	return sb.current_uuid;
 }
 
 static void al_to_bitmap(struct node *n, int vol, const struct drbd_sb *sb, const struct drbd_md_area *area, u8 *bitmap)

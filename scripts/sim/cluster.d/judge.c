@@ -3,7 +3,8 @@
  * The judge: Documentation/admin-guide/blockdev/drbd/guarantees.rst as a program
  *
  * It knows requests and their results, the states that the tools would show, the contents of the disks, and which faults
- * there were. It knows nothing of bitmaps or packets, and of UUIDs only what "Tracking" says. Each excuse is a condition of that page.
+ * there were. It knows nothing of bitmaps or packets, and of UUIDs only what "Tracking" and "All disks Outdated" say.
+ * Each excuse is a condition of that page.
  */
 #include "world.h"
 
@@ -14,7 +15,8 @@
 #define PROTOCOL	(world.net_conf.wire_protocol)
 
 static bool diverged[VOLUMES];	/* two nodes were written independently, and were allowed to be */
-static bool new_generation_lost;	/* a Primary crashed in its first requests after a change of state */
+static bool new_generation_lost;	/* a Primary crashed in its first requests after a change of state; see also the next */
+static u32 unsent_uuid;		/* Primaries that crashed, even if idle, with a stored UUID that an UpToDate peer had not stored */
 static bool in_minority[VOLUMES];	/* nodes have voted for a write that they did not store, and at most half of the disks have it */
 static bool used_in_minority[VOLUMES];	/* likewise for any request, completed or not, which is enough to start a generation */
 static bool forked[VOLUMES];	/* a stale node has started a generation too; only a split brain is excused by that */
@@ -257,11 +259,31 @@ static void find_excuses(bool power_failure)
 	}
 }
 
+static const struct drbd_uuids *uuids_of(const struct node *n, int vol)
+{
+	struct drbd_device *dev = xa_load(&n->life->res->devices, vol);
+
+	return &dev->uuids;
+}
+
+/* Has this Primary left all other disks behind? It may have done so while a request that is to fail was on its disk. */
+static bool has_newest_alone(const struct node *n, int vol)
+{
+	for_each_member(m)
+		if (m != n && !m->diskless &&
+		    (n->view.connected & ID(m) ? replicates_to(n, vol, m->id) : !uuids_of(n, vol)->slots[m->id].uuid))
+			return false;
+	return n->view.primary;
+}
+
 static void observe_volume(struct node *n, int v)
 {
 	const struct volume_view *view = &n->view.vol[v];
 	struct replica *r = &n->vol[v];
 
+	r->failed_last |= r->faulty && r->io_error && r->up_to_date && view->disk == DRBD_D_INCONSISTENT && has_newest_alone(n, v);
+	r->up_to_date = view->disk == DRBD_D_UP_TO_DATE;
+	r->failed_last &= !r->up_to_date;
 	if (view->disk <= DRBD_D_INCONSISTENT && view->disk != DRBD_D_ATTACHING && view->disk != DRBD_D_NEGOTIATING)
 		r->faulty = false;
 	/* The promotion of a Consistent disk starts a generation without any request. */
@@ -291,13 +313,6 @@ static void check_last_epoch(const struct node *n, int peer)
 
 static u64 generation[1 << 16];	/* by request: the UUID that its writer exposed when it completed */
 
-static const struct drbd_uuids *uuids_of(const struct node *n, int vol)
-{
-	struct drbd_device *dev = xa_load(&n->life->res->devices, vol);
-
-	return &dev->uuids;
-}
-
 /* A disk that claims the generation of a write, or a later one, has that write. */
 static void check_tracked(const struct io *w)
 {
@@ -322,6 +337,68 @@ static void check_tracked(const struct io *w)
 	}
 }
 
+/* Unlike uuids_of(), this is no point of preemption. */
+static u64 current_uuid_of(const struct node *n, int vol)
+{
+	const struct drbd_device *dev = sim_minor_disk(minor_of(n->life, vol))->private_data;
+
+	return dev->uuids.current_uuid;
+}
+
+static void track_last_good(struct node *n, int vol)
+{
+	struct replica *r = &n->vol[vol];
+	bool reconciled = n->life && n->view.connected == n->peers;
+	u32 blank = 0;
+
+	for_each_id(peer, n->view.connected)
+		reconciled &= world.node[peer]->diskless ||
+			      (n->view.vol[vol].repl[peer] == DRBD_R_ESTABLISHED && n->view.vol[vol].peer_disk[peer] == DRBD_D_UP_TO_DATE);
+	r->crashed_primary &= !reconciled;
+	for_each_id(peer, n->view.connected)
+		if (world.node[peer]->view.vol[vol].disk == DRBD_D_INCONSISTENT && drbd_uuid_unset(current_uuid_of(world.node[peer], vol)))
+			blank |= 1U << peer;
+	if (n->view.vol[vol].disk >= DRBD_D_CONSISTENT) {
+		r->last_good = moment();
+		r->good_uuid = current_uuid_of(n, vol);
+		r->lost_track = false;
+	} else {
+		r->lost_track |= !n->life || blank & ~r->blank;
+	}
+	r->blank = blank;
+}
+
+/*
+ * "All disks Outdated": is there a volume without an UpToDate disk, and has the node with the last good disk of each such volume
+ * lost track of the others, or is it not a peer of them all? All nodes are connected, and no resync is running.
+ */
+bool judge_needs_force(void)
+{
+	bool needed = false;
+
+	for_each_volume(v) {
+		const struct node *last = NULL;
+		bool any = false;
+		u32 members = 0;
+
+		for_each_member(n) {
+			const struct replica *r = &n->vol[v];
+
+			members |= 1U << n->id;
+			any |= n->view.vol[v].disk == DRBD_D_UP_TO_DATE;
+			if (!n->diskless && r->last_good > (last ? last->vol[v].last_good : 0) &&
+			    drbd_uuid_equal(r->good_uuid, current_uuid_of(n, v)) && n->view.vol[v].disk == DRBD_D_OUTDATED)
+				last = n;
+		}
+		if (any)
+			continue;
+		if (!last || !(last->vol[v].lost_track || members & ~(last->peers | 1U << last->id)))
+			return false;
+		needed = true;
+	}
+	return needed;
+}
+
 /* Called for each state event, and before each verdict. */
 void judge_observe(void)
 {
@@ -342,6 +419,9 @@ void judge_observe(void)
 	}
 	if (world.ruined)
 		return;
+	for_each_member(n)
+		for_each_volume(v)
+			track_last_good(n, v);
 	for_each_volume(v) {
 		/* With the protocol of 8.4, a Primary starts its own generation without any request. */
 		for_each_member(n) {
@@ -390,9 +470,17 @@ void judge_power_off(struct node *n)
 	}
 	n->life = NULL;
 	for_each_volume(v) {
+		n->vol[v].crashed_primary |= n->view.primary;
 		if (!n->diskless)
 			disk_power_off(n, v);
 		n->vol[v].hit = moment();
+		for_each_member(m)
+			if (n->view.primary && good(n, v) && m != n && !m->diskless && replicates_to(n, v, m->id) &&
+			    !drbd_uuid_equal(disk_current_uuid(n, v), disk_current_uuid(m, v))) {
+				unsent_uuid |= ID(n);
+				new_generation_lost |= world.max_protocol < 124 || PROTOCOL == DRBD_PROTOCOL_A ||
+						       world.net_conf.two_primaries;
+			}
 	}
 	for_each_io(io)
 		if (had[io->id] && !has(n, io))
@@ -428,7 +516,7 @@ bool judge_give_up(struct node *n, int vol, const char *how)
 	}
 	say(1, "n%d/%d: %s", n->id, vol, how);
 	n->vol[vol].faulty = true;
-	n->vol[vol].only_flush_failed = false;
+	n->vol[vol].only_flush_failed = n->vol[vol].io_error = false;
 	n->vol[vol].hit = moment();
 	/* A node without good data does not fence. */
 	if (!world.res_opts.quorum)
@@ -444,6 +532,7 @@ void judge_replace(struct node *n)
 			if (m != n && !m->diskless && (m->vol[v].behind || !good(m, v)))
 				unguarded = "a node was replaced while another one was missing";
 		n->vol[v].behind = true;
+		n->vol[v].last_good = 0;
 	}
 }
 
@@ -460,6 +549,8 @@ void judge_split_brain(struct node *n, int peer, bool by_policy)
 	bool real = world.ruined || (new_generation_lost && (!guarded() || world.max_protocol < 124));
 
 	judge_observe();
+	/* "To keep a third node from reporting it, that also takes quorum". The former Primary itself has to go back. */
+	real |= unsent_uuid && !(unsent_uuid & (ID(n) | ID(world.node[peer]))) && !guarded();
 	for_each_volume(v)
 		real |= diverged[v] || forked[v];
 	if (!real)
@@ -477,6 +568,65 @@ void judge_discard(void)
 {
 	for_each_io(w)
 		w->excuse = "a split brain was resolved";
+}
+
+/* "Recovery": with protocols A and B, a crashed Primary and its successor @n, which has had no request, only connect after a demotion. */
+static bool refuses_crashed_primary(const struct node *n)
+{
+	if (!n->view.primary || PROTOCOL == DRBD_PROTOCOL_C || world.net_conf.rr_conflict == DRBD_ASB_AUTO_DISCARD)
+		return false;
+	for_each_id(peer, n->peers & ~n->view.connected)
+		for_each_volume(v)
+			if (world.node[peer]->vol[v].crashed_primary && !n->life->used[v] && good(n, v) && good(world.node[peer], v) &&
+			    drbd_uuid_equal(current_uuid_of(n, v), current_uuid_of(world.node[peer], v)))
+				return true;
+	return false;
+}
+
+/*
+ * A Primary has crashed with a UUID that its peer never got, and the configuration does not let it go back. Until its successor @n
+ * has had a request, it "counts as newer instead, and may not connect until the new one is demoted".
+ */
+bool judge_must_demote(const struct node *n)
+{
+	bool decided = world.res_opts.quorum || world.net_conf.fencing_policy == DRBD_FENCING_RESOURCE_AND_STONITH;
+
+	if (refuses_crashed_primary(n))
+		return true;
+	if (!n->view.primary || !new_generation_lost ||
+	    (world.max_protocol >= 124 && (decided || (!world.net_conf.two_primaries && PROTOCOL != DRBD_PROTOCOL_A))))
+		return false;
+	for_each_id(peer, n->view.standalone)
+		for_each_volume(v)
+			if (!n->life->used[v] && good(n, v) && good(world.node[peer], v) &&
+			    !drbd_uuid_equal(uuids_of(n, v)->current_uuid, uuids_of(world.node[peer], v)->current_uuid))
+				return true;
+	return false;
+}
+
+/* Has the last UpToDate disk failed on @n, and no other node has better data for any volume? See "Multiple failures". */
+bool judge_failed_last(const struct node *n)
+{
+	bool needed = false;
+
+	for_each_volume(v) {
+		if (n->view.vol[v].disk == DRBD_D_UP_TO_DATE)
+			continue;
+		for_each_member(m)
+			if (m->view.vol[v].disk == DRBD_D_UP_TO_DATE)
+				return false;
+		if (!n->vol[v].failed_last)
+			return false;
+		needed = true;
+	}
+	return needed && n->view.connected == n->peers;
+}
+
+/* The operator does so. That excuses nothing: the disks of @n have to have all completed writes. */
+void judge_force(struct node *n)
+{
+	for_each_volume(v)
+		n->vol[v].behind &= n->view.vol[v].disk == DRBD_D_UP_TO_DATE;
 }
 
 /* ---- requests ---- */

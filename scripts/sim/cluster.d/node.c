@@ -346,6 +346,8 @@ static bool take_down(struct life *life)
 	if (!succeeded(rv) && rv != NO_SUCH_OBJECT)
 		return false;
 	life->res = NULL;
+	for_each_volume(v)
+		life->node->vol[v].lost_track |= !life->dead;
 	if (res)
 		drbd_nl_commands()->resource_put(res);
 	return true;
@@ -488,7 +490,7 @@ int node_helper(char **argv, char **envp)
 		judge_split_brain(life->node, peer, false);
 	if (!strcmp(argv[1], "initial-split-brain") && world.net_conf.after_sb_0p)
 		judge_split_brain(life->node, peer, true);
-	sim_sleep(draw_delay(world.helper_latency));
+	sim_sleep(world.helper_minimum + draw_delay(world.helper_latency));
 	if (!strcmp(argv[1], "fence-peer")) {
 		/* The other handler may be waiting for the command that runs this one. */
 		for (int tries = 0; fencing; tries++, sim_sleep(50 * MSEC))

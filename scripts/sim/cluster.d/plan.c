@@ -176,6 +176,7 @@ static void draw_cluster(const struct plan_limits *limits)
 		step("allow overlap");
 	if (has(reckless))
 		step("allow reckless");
+	step("allow force");
 	step("start%s%s", has(day0) || has(big) ? " day0" : "", has(sync) && !has(big) ? " sync" : "");
 }
 

@@ -171,7 +171,7 @@ static void do_world(struct step *s)
 		{ "net-latency", &world.net_latency, USEC }, { "disk-latency", &world.disk_latency, USEC },
 		{ "helper-latency", &world.helper_latency, USEC }, { "net-buffer", &world.net_buffer, 1024 },
 		{ "net-buffer-bytes", &world.net_buffer, 1 }, { "protocol", &world.max_protocol, 1 },
-		{ "workers", &sim_max_workers, 1 },
+		{ "workers", &sim_max_workers, 1 }, { "helper-minimum", &world.helper_minimum, USEC },
 	};
 
 	for (int i = 0; i < ARRAY_SIZE(values); i++)
@@ -187,6 +187,7 @@ static void do_allow(struct step *s)
 	world.lossy |= flag(s, "lossy");
 	world.overlap |= flag(s, "overlap");
 	world.reckless |= flag(s, "reckless");
+	world.may_force |= flag(s, "force");
 }
 
 /* ---- rest ---- */
@@ -276,10 +277,8 @@ static const char *why_not_at_rest(void)
 	return NULL;
 }
 
-/* A resync that finds the data equal clears bits without writing anything. */
-static void note_cleared_bits(void)
+static u64 marked_sectors(void)
 {
-	static u64 before;
 	u64 sectors, sum = 0;
 
 	for_each_member(n)
@@ -287,6 +286,15 @@ static void note_cleared_bits(void)
 			for_each_volume(v)
 				if (!world.node[peer]->diskless && node_out_of_sync(n, v, peer, &sectors))
 					sum += sectors;
+	return sum;
+}
+
+/* A resync that finds the data equal clears bits without writing anything. */
+static void note_cleared_bits(void)
+{
+	static u64 before;
+	u64 sum = marked_sectors();
+
 	if (sum < before)
 		world.progress = sim_now();
 	before = sum;
@@ -322,6 +330,20 @@ static const char *wait_for(const char *(*why_not)(void), u64 patience)
 			break;
 		sim_sleep(pause);
 	}
+	return why;
+}
+
+/* A recheck has to read all marked blocks. It may go on for as long as it clears them at a quarter of the speed of a link. */
+static const char *wait_for_recheck(void)
+{
+	const char *why;
+	u64 start, before;
+
+	do {
+		start = sim_now();
+		before = marked_sectors();
+		why = wait_for(why_bits_are_set, 10 * SEC);
+	} while (why && marked_sectors() + (sim_now() - start) / max(world.net_latency, USEC) * world.net_buffer / 4 / SECTOR_SIZE < before);
 	return why;
 }
 
@@ -362,6 +384,8 @@ static void do_expect(struct step *s)
 		why = UNREST("not as expected: connected", "n%d", s->node->id);
 	if (flag(s, "idle") && s->node->life && s->node->life->ios)
 		why = UNREST("not as expected: requests are pending", "%d on n%d", s->node->life->ios, s->node->id);
+	if (flag(s, "idle") && s->node->life && s->node->life->peeks)
+		why = UNREST("not as expected: an open is pending", "n%d", s->node->id);
 	if (flag(s, "failed") && s->node->life && !s->node->life->failed)
 		why = UNREST("not as expected: no request has failed", "n%d", s->node->id);
 	if (flag(s, "served") && s->node->life && s->node->life->failed)
@@ -648,7 +672,7 @@ static void do_invalidate(struct life *life, struct step *s)
 static void do_invalidate_peer(struct life *life, struct step *s)
 {
 	if (!s->node->diskless && !judge_is_stale(s->node))
-		GIVE_UP(life, s->peer, s->vol, s->peer->id, invalidate_peer, true);
+		GIVE_UP(life, s->peer, s->vol, s->peer->id, invalidate_peer, !flag(s, "marked"));
 }
 
 /* As LINSTOR gives a disk to a diskless node: the peers get a bitmap slot for it, then it attaches. */
@@ -794,8 +818,10 @@ static void forget_job(struct life *life, void *arg)
 	ok = succeeded(ADMIN(life, NONE, s->node->id, del_peer, true)) &&
 	     succeeded(ADMIN(life, NONE, NONE, forget_peer, s->node->id));
 	node_look(n);
-	for_each_volume(v)
+	for_each_volume(v) {
+		n->vol[v].lost_track |= ok;
 		ok &= n->diskless || n->view.vol[v].disk >= DRBD_D_INCONSISTENT;
+	}
 	life->busy = false;
 	node_up(life, NULL);
 	s->number[0] += ok && !life->dead;
@@ -979,14 +1005,15 @@ static const struct verb verbs[] = {
 	{ "volume", "#", "KiB; the default is one of 1 MiB", do_volume, .setup = true },
 	{ "unlink", "np", "no connection between these is configured", do_unlink, .setup = true },
 	{ "option", "ww", "any option of drbdsetup, in the kernel's units, on all nodes", do_option, .setup = true },
-	{ "world", "w#", "{net,disk,helper}-latency in us, net-buffer in KiB, net-buffer-bytes, spare-slots, protocol version, workers of a workqueue", do_world, .setup = true },
-	{ "allow", "w", "torn blocks; lossy: a failed flush drops the cache; overlap of requests; reckless: the last good disk may fail", do_allow, .setup = true },
+	{ "world", "w#", "{net,disk,helper}-latency in us (the mean; a delay is up to 20 times that), helper-minimum in us (added to it), net-buffer in KiB, net-buffer-bytes, spare-slots, protocol version, workers of a workqueue", do_world, .setup = true },
+	{ "allow", "w", "torn blocks; lossy: a failed flush drops the cache; overlap of requests; reckless: the last good disk may fail; "
+	  "force: the operator at the end follows \"All disks Outdated\"", do_allow, .setup = true },
 	{ "start", " [day0] [sync] [invalidate]",
 	  "create, connect, and skip the initial sync, or only begin it; invalidate: as with 8.4", do_start },
 	{ "wait", "#", "ms", do_wait },
 	{ "settle", "", "wait until all is in sync, or nothing happens for 5 s", do_settle },
 	{ "expect", "n# [primary] [quorum] [secondary] [connected] [alone] [idle] [failed] [served] [good] [synced] [uptodate] [mirrored] [diskless] [partial] [marked] [unmarked] [alg] [steady] [compatible]",
-	  "fail unless it is so after ms; idle: no request is pending; failed: one has; served: none has; good: never outdated or resynced; "
+	  "fail unless it is so after ms; idle: no request or peek is pending; failed: one has; served: none has; good: never outdated or resynced; "
 	  "synced: no disk is Inconsistent; uptodate: all are UpToDate; diskless: volume 0 is; "
 	  "mirrored: takes volume 0 of all peers for UpToDate; partial: has received less than the size of volume 0; "
 	  "marked: has bits in volume 0; unmarked: has none; alg: verify-alg is unchanged; steady: no P_STATE has contradicted the role of its last COMMIT; "
@@ -1021,7 +1048,7 @@ static const struct verb verbs[] = {
 	{ "swap-disk", "N#", "detach, wait ms, free its bitmap slots, add-disk", .command = do_swap_disk },
 	{ "outdate", "Nv", "", .command = do_outdate },
 	{ "invalidate", "Nv [marked]", "marked: --reset-bitmap=no", .command = do_invalidate },
-	{ "invalidate-remote", "Npv", "", .command = do_invalidate_peer },
+	{ "invalidate-remote", "Npv [marked]", "likewise", .command = do_invalidate_peer },
 	{ "verify", "Npv", "", .command = do_verify },
 	{ "pause-sync", "Npv", "", .command = do_pause },
 	{ "resume-sync", "Npv", "", .command = do_unpause },
@@ -1152,6 +1179,13 @@ static void demote_job(struct life *life, void *force)
 	demote(life, force);
 }
 
+static void force_job(struct life *life, void *unused)
+{
+	judge_force(life->node);
+	if (succeeded(ADMIN(life, NONE, NONE, primary, true)))
+		app_read_back(life, 32);
+}
+
 static void audit_job(struct life *life, void *unused)
 {
 	if (succeeded(ADMIN(life, NONE, NONE, primary, false)))
@@ -1194,6 +1228,28 @@ static void operate(bool keep_primary, bool force)
 	}
 }
 
+/* As "All disks Outdated" in guarantees.rst says. This excuses nothing: no write may be missing afterwards. */
+static void force_primary(void)
+{
+	struct node *chosen = NULL;
+	int candidates = 0;
+
+	for_each_member(n) {
+		bool usable = true;
+
+		for_each_volume(v)
+			usable &= n->view.vol[v].disk >= DRBD_D_OUTDATED;
+		if (usable && !draw(++candidates))
+			chosen = n;
+	}
+	world.may_force = false;
+	if (!chosen)
+		return;
+	say(1, "-- all disks are Outdated; n%d is promoted by force", chosen->id);
+	job_start(chosen->life, "primary", force_job, NULL);
+	wait_for(why_busy, 60 * SEC);
+}
+
 static const char *bits_class;
 static char bits_detail[300];
 
@@ -1213,6 +1269,17 @@ static bool come_to_rest(bool keep_primary, const char *when)
 			if (keep_primary && ((n->life && n->life->failed) || primaries > 1))
 				return true;
 		}
+		for_each_member(n) {
+			bool force = round >= 2 && judge_failed_last(n);
+
+			if (keep_primary && (force || (round >= 2 && judge_must_demote(n))))
+				return true;
+			if (force && !primaries && !why_busy()) {
+				say(1, "-- n%d is promoted by force", n->id);
+				job_start(n->life, "primary", force_job, NULL);
+				break;
+			}
+		}
 		operate(keep_primary, round >= 2);
 		why = wait_for(why_not_at_rest, round < 6 ? 8 * SEC : 60 * SEC);
 		if (world.ruined && round >= 3)
@@ -1231,6 +1298,14 @@ static bool come_to_rest(bool keep_primary, const char *when)
 	}
 	if (world.split_brain || world.ruined)
 		return false;
+	if (why && !why_not_connected() && judge_needs_force()) {
+		if (!world.may_force)
+			failure("no rest: it takes primary --force", "all disks are Outdated (%s)", when);
+		if (keep_primary)
+			return true;
+		force_primary();
+		return come_to_rest(false, "after primary --force");
+	}
 	/* Wrong data is the worse fault. */
 	for (int tries = 0; (!why || !why_not_in_sync()) && !judge_at_rest(!why && tries < 5); tries++) {
 		sim_sleep(2 * SEC);
@@ -1240,7 +1315,7 @@ static bool come_to_rest(bool keep_primary, const char *when)
 		unrest_failure(why, when);
 	/* That is harmless by comparison, and must not hide what else is wrong. */
 	if (!bits_class) {
-		bits_class = wait_for(why_bits_are_set, 10 * SEC);
+		bits_class = wait_for_recheck();
 		snprintf(bits_detail, sizeof(bits_detail), "%s (%s)", unrest, when);
 		if (bits_class && verbose)
 			say_line("judge: %s: %s", bits_class, bits_detail);
@@ -1414,7 +1489,7 @@ void schedule_run(char **lines, int count)
 	finish();
 	world.count[N_SECONDS] = sim_now() / SEC;
 	/* Handlers of deleted resources */
-	sim_sleep(10 * SEC + 50 * world.helper_latency);
+	sim_sleep(10 * SEC + 50 * world.helper_latency + 2 * world.helper_minimum);
 	net_exit();
 	sim_unload_driver();
 	if (sim_leaks(verbose ? stdout : NULL))

@@ -66,10 +66,16 @@ struct replica {
 	bool faulty;			/* has failed or been given up, and its state does not say so yet */
 	bool only_flush_failed;		/* that does not release it from its promises */
 	bool outdated;			/* by a command; only a new handshake undoes that */
+	bool io_error;			/* @faulty because a request has failed */
+	bool failed_last;		/* Inconsistent by an I/O error, when it was the last UpToDate disk */
+	bool crashed_primary;		/* lost power as Primary, and has not been in sync with all peers since */
 	bool lowered;			/* has gone from UpToDate to Outdated or Inconsistent */
-	bool consistent, primary;	/* when the judge last looked */
+	bool up_to_date, consistent, primary;	/* when the judge last looked */
 	bool behind;			/* a Primary has written without it */
 	bool verify_found;		/* something, by a read error; the bits are for the operator */
+	bool lost_track;		/* since @last_good, the resource was restarted, or a disk was replaced or forgotten */
+	u32 blank;			/* peers that have been connected with new metadata ever since @last_good */
+	u64 last_good, good_uuid;	/* the last moment at which it was at least Consistent, and its current UUID then */
 	u64 hit;			/* moment of the last fault or crash */
 	u64 good_since;			/* moment since which it is UpToDate */
 	u64 no_quorum_since;		/* a time, or 0 */
@@ -104,7 +110,7 @@ struct life {
 	struct endpoint *endpoint[DRBD_NODES];
 	struct mutex open_lock;
 	struct block_device *open[VOLUMES];
-	int ios, closing;
+	int ios, peeks, closing;
 	int tenure;			/* changes with the role */
 	bool failed;			/* a request has, in this tenure */
 	bool overtaken;			/* diskless or Inconsistent, and a Primary that it could not see was used, in this tenure */
@@ -151,9 +157,9 @@ struct world {
 	struct drbd_disk_conf disk_conf;
 	struct drbd_net_conf net_conf;
 	struct drbd_peer_device_conf peer_conf;
-	u64 net_latency, net_buffer, disk_latency, helper_latency;
+	u64 net_latency, net_buffer, disk_latency, helper_latency, helper_minimum;
 	u64 max_protocol;		/* each node takes its peers for no newer than this */
-	bool day0, torn, lossy, overlap, reckless, partial_mesh;
+	bool day0, torn, lossy, overlap, reckless, may_force, partial_mesh;
 	int hostile;			/* packets of 1000 that are mutated */
 	int nomem;			/* allocations of 100 that fail */
 	u64 nomem_until;
@@ -266,6 +272,7 @@ void disk_plug(struct life *life, int vol);
 void disk_grow(struct node *n, int vol);
 void disk_power_off(struct node *n, int vol);
 bool disk_idle(const struct replica *r);
+u64 disk_current_uuid(struct node *n, int vol);
 void disk_apply_al(struct node *n, int vol);
 void disk_outdate(struct node *n, int vol);
 
@@ -294,6 +301,10 @@ void judge_ruin(const char *why);
 void judge_detach_ended(struct node *n, int vol);
 void judge_split_brain(struct node *n, int peer, bool by_policy);
 bool judge_is_stale(const struct node *n);
+bool judge_must_demote(const struct node *n);
+bool judge_failed_last(const struct node *n);
+void judge_force(struct node *n);
+bool judge_needs_force(void);
 bool judge_at_rest(bool patient);
 
 #endif
