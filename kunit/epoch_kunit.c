@@ -17,12 +17,14 @@ static void epoch_close_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_epoch_add(&epoch, 0), 0xffffffff);
 	KUNIT_EXPECT_FALSE(test, drbd_epoch_close(&epoch));
 	KUNIT_EXPECT_EQ(test, drbd_epoch_add(&epoch, 512), 0xffffffff);
+	KUNIT_EXPECT_EQ(test, epoch.bytes, 512);
 	/* an empty flush closes nothing, nor does a write of an older epoch */
 	KUNIT_EXPECT_FALSE(test, drbd_epoch_completed(&epoch, 0xffffffff, 0));
 	KUNIT_EXPECT_FALSE(test, drbd_epoch_completed(&epoch, 0xfffffffe, 512));
 	KUNIT_EXPECT_TRUE(test, drbd_epoch_completed(&epoch, 0xffffffff, 512));
 	KUNIT_EXPECT_EQ(test, epoch.nr, 0);
 	KUNIT_EXPECT_EQ(test, epoch.writes, 0);
+	KUNIT_EXPECT_EQ(test, epoch.bytes, 0);
 
 	KUNIT_EXPECT_TRUE(test, drbd_epoch_reached(0, 0xffffffff));
 	KUNIT_EXPECT_TRUE(test, drbd_epoch_reached(7, 7));

@@ -269,10 +269,14 @@ static void fencer_returns_test(struct kunit *test)
 {
 	struct world *w = new_world(test);
 
+	KUNIT_EXPECT_FALSE(test, drbd_state_fencer_returns(&w->s));
 	w->conn[0].fencing = DRBD_FENCING_RESOURCE_AND_STONITH;
 	w->conn[1].fencing = DRBD_FENCING_RESOURCE_AND_STONITH;
 	w->conn[0].old.cstate = DRBD_C_CONNECTING;
 	w->conn[0].new.peer_role = DRBD_ROLE_SECONDARY;
+	KUNIT_EXPECT_TRUE(test, drbd_state_fencer_returns(&w->s));
+	/* Any peer that is still away may have fenced us. */
+	w->conn[1].new.cstate = DRBD_C_CONNECTING;
 	KUNIT_EXPECT_FALSE(test, drbd_state_fencer_returns(&w->s));
 	w->conn[0].old.was_primary = true;
 	KUNIT_EXPECT_TRUE(test, drbd_state_fencer_returns(&w->s));

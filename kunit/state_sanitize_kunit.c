@@ -63,6 +63,9 @@ static const struct rule_row rule_rows[] = {
 	{ "negotiation: Primary has exposed other data", 1,
 	  "role=Pri disk=Negotiating p0.pdsk=Diskless exposed=0x7770", "", DRBD_CHG_FORCE_RECALC,
 	  "disk=Detaching" },
+	{ "negotiation: the UpToDate peer lacks the exposed data too", 1,
+	  "role=Pri disk=Negotiating p0.neg=Established p0.+lags exposed=0x7770", "",
+	  DRBD_CHG_FORCE_RECALC, "disk=Detaching" },
 	{ "negotiation: a Primary without a disk has other data", 2,
 	  "disk=Negotiating p0.neg=Established\n"
 	  "c1.peer=Pri p1.pdsk=Attaching p1.peer_uuid=0x2000", "", DRBD_CHG_FORCE_RECALC,

@@ -290,13 +290,13 @@ static void check_effects(struct walk *walk, const struct drbd_effects *list)
 {
 	unsigned int i, j;
 
-	HOLDS(walk, list->n && list->e[list->n - 1].kind == DRBD_DO_COMPLETE);
 	for (i = 0; i < list->n; i++) {
 		const struct drbd_effect *e = &list->e[i];
 
 		for (j = 0; j < i; j++) {
 			const struct drbd_effect *f = &list->e[j];
 
+			HOLDS(walk, f->kind != DRBD_DO_COMPLETE || e->kind == DRBD_DO_COMPLETE);
 			HOLDS(walk, e->kind != DRBD_DO_HELPER_IO_ERROR ||
 			      f->kind != DRBD_DO_SEND_STATE || f->volume != e->volume);
 			HOLDS(walk, f->kind != DRBD_DO_SEND_UUIDS ||

@@ -126,6 +126,23 @@ static void diskless_rotate_unknown_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, needs_uuid(f, false));
 }
 
+/* Node 2 was lost with A, but may have got U from node 1 since. */
+static void diskless_rotate_two_primaries_test(struct kunit *test)
+{
+	struct fixture *f = setup(test, 0, 0);
+
+	f->ids.exposed = U;
+	add_peer(f, 1, DRBD_D_DISKLESS, DRBD_R_ESTABLISHED);
+	f->env.peer[1].no_bitmap = true;
+	add_peer(f, 2, DRBD_D_UNKNOWN, DRBD_R_OFF);
+	f->view[2].current_uuid = A;
+	KUNIT_EXPECT_FALSE(test, needs_uuid(f, false));
+	f->env.peer[1].role = DRBD_ROLE_PRIMARY;
+	KUNIT_EXPECT_TRUE(test, needs_uuid(f, false));
+	f->env.peer[2].no_bitmap = true;
+	KUNIT_EXPECT_FALSE(test, needs_uuid(f, false));
+}
+
 /* A connected peer lost its disk, and the peer with data does not know. */
 static void diskless_rotate_disk_lost_test(struct kunit *test)
 {
@@ -544,6 +561,7 @@ static void diskless_revert_test(struct kunit *test)
 static struct kunit_case diskless_cases[] = {
 	KUNIT_CASE_PARAM(diskless_rotate_test, rotate_gen_params),
 	KUNIT_CASE(diskless_rotate_unknown_test),
+	KUNIT_CASE(diskless_rotate_two_primaries_test),
 	KUNIT_CASE(diskless_rotate_disk_lost_test),
 	KUNIT_CASE(diskless_rotate_once_test),
 	KUNIT_CASE(diskless_overtaken_test),

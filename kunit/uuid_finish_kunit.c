@@ -67,6 +67,20 @@ static void finish_obsolete_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), BIT(1) | BIT(4));
 	f->env.peer[1].role = DRBD_ROLE_PRIMARY;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), BIT(1));
+	f->env.peer[1].proto = 120;
+	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), BIT(1));
+	f->env.sources = BIT(1);
+	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), BIT(1));
+	/* Two sources that follow a diskless Primary can differ. */
+	f->env.peer[1].role = DRBD_ROLE_SECONDARY;
+	f->env.peer[2].role = DRBD_ROLE_PRIMARY;
+	f->env.peer[2].disk = DRBD_D_DISKLESS;
+	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), 0);
+	f->env.sources = BIT(3);
+	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), BIT(1));
+	f->env.sources = BIT(1);
+	f->env.peer[1].proto = 119;
+	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), BIT(1));
 	f->env.role = DRBD_ROLE_PRIMARY;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), 0);
 }

@@ -332,6 +332,33 @@ static void handshake_attach_idle_primary_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_REVERT_SELF);
 }
 
+/* Nor does an unused generation replace the good disk of a Secondary. */
+static void handshake_attach_good_secondary_test(struct kunit *test)
+{
+	static const struct hs_row attaching = { "", "C=a H=c", "C=c", .attach = true,
+						 .proto = 124, .own_disk = DRBD_D_NEGOTIATING };
+	static const struct hs_row good = { "", "C=c", "C=a H=c", .attach = true, .proto = 124,
+					    .own_disk = UTD };
+	struct drbd_handshake *h = make_handshake(test, &attaching);
+	struct drbd_uuids *ids = (struct drbd_uuids *)h->c.ids;
+	struct drbd_handshake_result r;
+
+	h->c.connecting = false;
+	ids->slots[h->c.peer].confirmed = ids->history[0];
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_REVERT_SELF);
+	/* An Inconsistent disk may have writes of a later generation. */
+	h->disk = INC;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_NONE);
+
+	h = make_handshake(test, &good);
+	h->c.connecting = false;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.outcome, RETRY);
+	KUNIT_EXPECT_EQ(test, r.notices, DRBD_HS_MAYBE_UNUSED);
+}
+
 /* The peer has got one of two unconfirmed generations, which is in a slot. */
 static void handshake_revert_two_test(struct kunit *test)
 {
@@ -1013,6 +1040,7 @@ static struct kunit_case handshake_cases[] = {
 	KUNIT_CASE(handshake_attach_meets_target_test),
 	KUNIT_CASE(handshake_attach_unused_test),
 	KUNIT_CASE(handshake_attach_idle_primary_test),
+	KUNIT_CASE(handshake_attach_good_secondary_test),
 	KUNIT_CASE(handshake_revert_two_test),
 	KUNIT_CASE(handshake_revert_history_test),
 	KUNIT_CASE(handshake_fenced_unused_test),

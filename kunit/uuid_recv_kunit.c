@@ -165,7 +165,7 @@ static void recv_keep_several_test(struct kunit *test)
 /* Primary 1 has lost Primary 2, whose generation A this node follows. */
 static void recv_fork_test(struct kunit *test)
 {
-	const struct drbd_uuid_recv_ctx ctx = { .two_primaries = true };
+	struct drbd_uuid_recv_ctx ctx = { .two_primaries = true, .last = U };
 	struct fixture *f = setup(test, 0, A);
 	int n;
 
@@ -180,6 +180,16 @@ static void recv_fork_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_uuid_received(&f->ids, &f->env, 1, &ctx), DRBD_RECV_FORK);
 	f->env.peer[1].disk = DRBD_D_OUTDATED;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_received(&f->ids, &f->env, 1, &ctx), DRBD_RECV_FORK);
+
+	/* B has merely crossed A, unless node 1 has left this disk behind. */
+	f->view[1].node_mask = 0;
+	KUNIT_EXPECT_NE(test, drbd_uuid_received(&f->ids, &f->env, 1, &ctx), DRBD_RECV_FORK);
+	f->view[1].bitmap[0] = C;
+	KUNIT_EXPECT_EQ(test, drbd_uuid_received(&f->ids, &f->env, 1, &ctx), DRBD_RECV_FORK);
+
+	/* Node 1 has yet to learn that its resync has brought U here. */
+	f->ids.history[0] = U;
+	KUNIT_EXPECT_NE(test, drbd_uuid_received(&f->ids, &f->env, 1, &ctx), DRBD_RECV_FORK);
 }
 
 /*
@@ -668,6 +678,27 @@ static void recv_current_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->ids.slots[1].flags, DRBD_MDF_NODE_EXISTS);
 }
 
+/* Node 1 reports U as it loses a Primary, and that crosses our new UUID C. */
+static void recv_current_crossed_test(struct kunit *test)
+{
+	struct fixture *f = setup(test, 0, A);
+	u64 weak = 0;
+
+	f->env.role = DRBD_ROLE_PRIMARY;
+	f->env.disk = DRBD_D_INCONSISTENT;
+	f->ids.exposed = C;
+	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_SYNC_TARGET);
+	f->env.peer[1].role = DRBD_ROLE_SECONDARY;
+	f->view[1].current_uuid = U;
+	drbd_peer_uuids_advance(&f->view[1], C);
+	drbd_uuid_received_current(&f->ids, &f->env, 1, U, &weak);
+	KUNIT_EXPECT_EQ(test, f->view[1].current_uuid, C);
+	/* A Consistent disk does not adopt ours. */
+	f->env.peer[1].disk = DRBD_D_CONSISTENT;
+	drbd_uuid_received_current(&f->ids, &f->env, 1, U, &weak);
+	KUNIT_EXPECT_EQ(test, f->view[1].current_uuid, U);
+}
+
 /* Node 1 has lost Primary 3, and has never had the generation of that one. */
 static void recv_current_fork_test(struct kunit *test)
 {
@@ -685,6 +716,39 @@ static void recv_current_fork_test(struct kunit *test)
 	f->view[1].current_uuid = U;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_received_current(&f->ids, &f->env, 1, C, &weak),
 			DRBD_RECV_NEW_CURRENT);
+}
+
+/* The diskless Primary 1 starts a generation, and may have lost our source 3. */
+static void recv_no_disk_adopts_test(struct kunit *test)
+{
+	struct fixture *f = setup(test, 0, U);
+	const u64 alone = ~BIT_ULL(0), both = ~(BIT_ULL(0) | BIT_ULL(3));
+
+	f->env.disk = DRBD_D_INCONSISTENT;
+	add_peer(f, 1, DRBD_D_DISKLESS, DRBD_R_ESTABLISHED);
+	add_peer(f, 3, DRBD_D_UP_TO_DATE, DRBD_R_SYNC_TARGET);
+	f->env.peer[1].role = DRBD_ROLE_PRIMARY;
+	f->view[1].current_uuid = U;
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_no_disk_adopts(&f->ids, &f->env, 1, C, alone));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_no_disk_adopts(&f->ids, &f->env, 1, C, both));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_no_disk_adopts(&f->ids, &f->env, 1, C, ~0ULL));
+	f->env.peer[3].disk = DRBD_D_INCONSISTENT;
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_no_disk_adopts(&f->ids, &f->env, 1, C, both));
+	/* It may have been resynced since we lost it. */
+	f->env.peer[3].repl = DRBD_R_OFF;
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_no_disk_adopts(&f->ids, &f->env, 1, C, both));
+	f->env.disk = DRBD_D_UP_TO_DATE;
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_no_disk_adopts(&f->ids, &f->env, 1, C, alone));
+	f->env.disk = DRBD_D_OUTDATED;
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_no_disk_adopts(&f->ids, &f->env, 1, C, alone));
+	/* Neither the handshake nor a repetition may drop the connection again. */
+	f->env.peer[1].role = DRBD_ROLE_UNKNOWN;
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_no_disk_adopts(&f->ids, &f->env, 1, C, alone));
+	f->env.peer[1].role = DRBD_ROLE_PRIMARY;
+	f->view[1].current_uuid = C;
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_no_disk_adopts(&f->ids, &f->env, 1, C, alone));
+	/* The Primary goes back to our generation. */
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_no_disk_adopts(&f->ids, &f->env, 1, U, alone));
 }
 
 /* Few distinct UUIDs, so that they collide */
@@ -834,7 +898,9 @@ static struct kunit_case recv_cases[] = {
 	KUNIT_CASE(recv_unreached_test),
 	KUNIT_CASE(recv_while_target_test),
 	KUNIT_CASE_PARAM(recv_current_test, current_gen_params),
+	KUNIT_CASE(recv_current_crossed_test),
 	KUNIT_CASE(recv_current_fork_test),
+	KUNIT_CASE(recv_no_disk_adopts_test),
 	KUNIT_CASE(recv_behind_test),
 	KUNIT_CASE(recv_weak_here_test),
 	KUNIT_CASE(recv_garbage_test),

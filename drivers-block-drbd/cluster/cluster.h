@@ -75,6 +75,8 @@ struct drbd_path *drbd_path_find(struct drbd_connection *conn,
 
 extern const struct drbd_states_ops drbd_resource_state_ops;
 
+bool drbd_peer_lags_exposed(struct drbd_peer_device *pd);
+
 /*
  * Cluster-wide state changes
  *
@@ -132,6 +134,22 @@ void drbd_cluster_readers_closed(struct drbd_resource *res);
 void drbd_cluster_expire(struct drbd_resource *res);
 void drbd_cluster_queue_empty_twopc(struct drbd_resource *res);
 void drbd_cluster_queue_resume(struct drbd_resource *res);
+
+/* twopc_state.c, for twopc.c */
+void drbd_twopc_fill_env(struct drbd_resource *res, struct drbd_twopc_env *env);
+void drbd_twopc_fill_request(const struct drbd_states *st,
+			     const struct drbd_state_cw *cw,
+			     struct drbd_twopc_request *req);
+enum drbd_rv drbd_twopc_propose_remote(struct drbd_states *st,
+				       const struct drbd_twopc_msg *msg);
+enum drbd_rv drbd_twopc_check_remote(struct drbd_resource *res,
+				     const struct drbd_twopc_msg *msg);
+enum drbd_rv drbd_twopc_commit_local(struct drbd_resource *res,
+				     const struct drbd_twopc_msg *msg,
+				     const struct drbd_twopc_apply *apply);
+void drbd_twopc_drop_peer(struct drbd_resource *res, int node,
+			  const struct drbd_twopc_msg *msg);
+void drbd_confirm_consistent_disks(struct drbd_resource *res);
 
 /* Role changes, openers and fencing */
 
@@ -228,7 +246,7 @@ void drbd_run_handshake_helpers(struct drbd_peer_device *pd,
 
 /* Disconnecting at the request of the admin */
 
-void drbd_outdate_ahead(struct drbd_resource *res,
+void drbd_outdate_early(struct drbd_resource *res,
 			const struct drbd_twopc_msg *granted_84);
 int drbd_conn_disconnect(struct drbd_connection *conn, bool force,
 			 const char *cause, struct drbd_cmd *cmd);
@@ -283,15 +301,18 @@ void drbd_reconnect_if_attached_outdated(struct drbd_peer_device *pd,
 void drbd_uuids_reevaluate_state(struct drbd_peer_device *pd, bool exposed);
 bool drbd_new_volume_missed_peer(struct drbd_peer_device *pd,
 				 enum drbd_repl repl);
+void drbd_outdate_older_disk(struct drbd_peer_device *pd);
 void drbd_outdate_if_behind(struct drbd_device *dev);
 int drbd_got_uuids(struct drbd_peer_device *pd,
 		   const struct drbd_peer_uuids *uuids);
 int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak);
+int drbd_force_new_current_uuid(struct drbd_cmd *cmd,
+				const struct drbd_new_uuid_parms *parms);
+
+/* recover.c */
 void drbd_resync_request_schedule(struct drbd_device *dev);
 void drbd_resync_request_recheck(struct drbd_device *dev);
 void drbd_resync_request_work(struct work_struct *work);
-int drbd_force_new_current_uuid(struct drbd_cmd *cmd,
-				const struct drbd_new_uuid_parms *parms);
 bool drbd_disk_is_newest(struct drbd_device *dev);
 
 /* handshake_84.c */

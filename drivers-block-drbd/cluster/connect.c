@@ -215,7 +215,7 @@ static void drbd_conn_cleanup(struct drbd_connection *conn)
 	cancel_delayed_work_sync(&conn->connect_work);
 	cancel_delayed_work_sync(&conn->probe_work);
 	flush_work(&conn->ping_work);
-	flush_work(&conn->pong_work);
+	flush_work(&conn->ping_ack_work);
 	drbd_outgoing_stop(conn);
 	drbd_handshake_release(conn);
 	rebooted = test_and_clear_bit(DRBD_CONN_PEER_REBOOTED, &conn->flags);

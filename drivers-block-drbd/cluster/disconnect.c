@@ -108,7 +108,7 @@ static int drbd_outdating_peer(int me, const struct drbd_twopc_msg *msg)
  *
  * @granted_84 is a request of an 8.4 peer that we are about to grant, or NULL.
  */
-void drbd_outdate_ahead(struct drbd_resource *res,
+void drbd_outdate_early(struct drbd_resource *res,
 			const struct drbd_twopc_msg *granted_84)
 {
 	int peer = drbd_outdating_peer(res->node_id,

@@ -133,7 +133,7 @@ static int drbd_rx_sync_param_88(struct drbd_connection *conn,
 static int drbd_notify_uuids_received(struct drbd_peer_device *pd, int rv)
 {
 	if (rv == -EAGAIN)
-		drbd_warn(pd, "new UUID does not follow ours; reconnecting\n");
+		drbd_warn(pd, "cannot adopt the new UUID; reconnecting\n");
 	if (!rv)
 		drbd_event_ops->peer_device(pd);
 	return rv;

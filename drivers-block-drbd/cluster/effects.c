@@ -17,6 +17,48 @@
 #include "../state/quorum_rules.h"
 #include "cluster.h"
 
+/*
+ * Must a Primary keep from going on with the data of @pd? It must if that may
+ * lack completed writes. Nor may a resync take it back from a generation
+ * without any, if another disk has that one: the next generation would be a
+ * split brain with that disk. drbd_exposed_revert() has a similar condition.
+ */
+bool drbd_peer_lags_exposed(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	const struct drbd_uuids *ids = &dev->uuids;
+	struct drbd_states *st = &dev->res->st;
+	const struct drbd_state_pd *sp = drbd_pd_state(pd);
+	int d = drbd_states_dev(st, dev->volume);
+	struct drbd_peer_device *other;
+	unsigned int c;
+
+	lockdep_assert_held(&st->lock);
+
+	if (drbd_diskless_peer_behind(ids, &pd->uuids, &dev->exposed,
+				      !st->s.suspend_on_no_quorum))
+		return true;
+	if (!sp || st->s.dev[d].old.disk < DRBD_D_NEGOTIATING ||
+	    drbd_uuid_unset(ids->exposed) ||
+	    drbd_uuid_equal(ids->exposed, ids->current_uuid) ||
+	    drbd_peer_has_uuid(&pd->uuids, ids->exposed))
+		return false;
+	/* It may be about to adopt the UUID, and then has to get our writes. */
+	if (drbd_state_has_good_data(&st->s, d, DRBD_OLD) &&
+	    sp->old.disk != DRBD_D_OUTDATED &&
+	    sp->old.disk != DRBD_D_CONSISTENT)
+		return false;
+	/* Diskless and Inconsistent peers get the UUID, but do not store it. */
+	for (c = 0; c < st->s.nconn; c++) {
+		other = drbd_device_peer(dev, st->s.conn[c].node_id);
+		if (other && other->conf.bitmap &&
+		    other->state.disk > DRBD_D_INCONSISTENT &&
+		    drbd_peer_has_uuid(&other->uuids, ids->exposed))
+			return true;
+	}
+	return false;
+}
+
 static void drbd_state_refresh_peer(struct drbd_states *st,
 				    struct drbd_device *dev, unsigned int d,
 				    unsigned int c)
@@ -32,10 +74,7 @@ static void drbd_state_refresh_peer(struct drbd_states *st,
 	sp->bitmap = pd->conf.bitmap;
 	sp->uuids_received = pd->uuids_valid;
 	sp->current_uuid = pd->uuids_valid ? pd->uuids.current_uuid : 0;
-	sp->lags = pd->uuids_valid &&
-		   drbd_diskless_peer_behind(&dev->uuids, &pd->uuids,
-					     &dev->exposed,
-					     !st->s.suspend_on_no_quorum);
+	sp->lags = pd->uuids_valid && drbd_peer_lags_exposed(pd);
 	sp->stable = pd->uuids_valid && pd->uuids.flags & DRBD_UUID_FLAG_STABLE;
 }
 
@@ -263,7 +302,7 @@ static void drbd_state_effect_atomic(struct drbd_states *st,
 		if (conn) {
 			set_bit(DRBD_CONN_RECONNECT, &conn->flags);
 			res->cluster.fenced &= ~drbd_node_mask(e->node_id);
-			res->cluster.still_away = drbd_node_mask(e->node_id);
+			res->cluster.known_lost = drbd_node_mask(e->node_id);
 			conn->outdated_members = drbd_outdated_peers(&st->s) &
 				(res->cluster.reached | res->cluster.fenced);
 		}
@@ -406,33 +445,26 @@ static bool drbd_new_uuid_due(struct drbd_device *dev)
  * must not revert that role, and a later role must not overtake the COMMIT.
  */
 static void drbd_effect_send_state(struct drbd_peer_device *pd,
-				   const struct drbd_state_vector *snap)
+				   struct drbd_wire_state state)
 {
 	struct drbd_resource *res = pd->dev->res;
 
 	guard(mutex)(&res->cluster.role_mutex);
-	drbd_send_state(pd, snap, DRBD_NEW, READ_ONCE(res->st.s.old.role));
+	state.role = READ_ONCE(res->st.s.old.role);
+	drbd_send_state(pd, state);
 }
 
 /*
- * Does @snap show an attach on either node, and has our disk failed since?
+ * Does @state show an attach on either node, and has our disk failed since?
  * drbd_send_uuids() has then sent the exposed UUID. After a P_STATE that still
  * reports the disk, the peer would take that for the UUID of the disk.
  */
 static bool drbd_attach_has_failed(struct drbd_peer_device *pd,
-				   const struct drbd_state_vector *snap)
+				   const struct drbd_wire_state *state)
 {
-	unsigned int c = 0, d = 0;
-	enum drbd_disk disk;
-
-	while (snap->conn[c].node_id != pd->conn->node_id)
-		c++;
-	while (snap->dev[d].volume != pd->dev->volume)
-		d++;
-	disk = snap->dev[d].new.disk;
-	if (disk < DRBD_D_NEGOTIATING ||
-	    (disk > DRBD_D_NEGOTIATING &&
-	     drbd_state_pd(snap, d, c)->new.disk != DRBD_D_NEGOTIATING))
+	if (state->disk < DRBD_D_NEGOTIATING ||
+	    (state->disk > DRBD_D_NEGOTIATING &&
+	     state->pdsk != DRBD_D_NEGOTIATING))
 		return false;
 	guard(spinlock_irq)(&pd->dev->res->st.lock);
 	return drbd_req_disk(pd->dev) < DRBD_D_NEGOTIATING;
@@ -440,31 +472,27 @@ static bool drbd_attach_has_failed(struct drbd_peer_device *pd,
 
 /*
  * Returns true if our bits for the peer are no reason to claim newer data,
- * because they come from a resync that has just ended. They are a reason if its
- * source was a crashed Primary, whose last writes they mark.
+ * because they come from a resync from @sources that has just ended. They are a
+ * reason if a source was a crashed Primary, whose last writes they mark.
  *
  * Before protocol 120, what a recheck finds cannot be resynced once a node has
  * been promoted. So do not wait for it after the first resync that may have
  * brought such writes. Further ones mostly bring the same data again.
  */
-static bool drbd_leave_bits_to_recheck(struct drbd_peer_device *pd,
-				       const struct drbd_state_vector *snap)
+static bool drbd_leave_bits_to_recheck(struct drbd_peer_device *pd, u32 sources)
 {
 	struct drbd_device *dev = pd->dev;
 	struct drbd_peer_device *source;
-	unsigned int c, d = 0;
+	int node;
 
-	while (snap->dev[d].volume != dev->volume)
-		d++;
 	guard(spinlock_irq)(&dev->res->st.lock);
-	for (c = 0; c < snap->nconn; c++) {
-		source = drbd_device_peer(dev, snap->conn[c].node_id);
+	for (node = 0; node < DRBD_NODES; node++) {
+		source = drbd_device_peer(dev, node);
 		if (source && source->resync.crashed_source &&
-		    drbd_repl_is_target(drbd_state_pd(snap, d, c)->old.repl))
+		    sources & drbd_node_mask(node))
 			return false;
 	}
-	/* If it was stable before, then a resync has just ended. */
-	return drbd_state_device_stable(snap, d, DRBD_OLD) &&
+	return sources &&
 	       (pd->conn->link.version >= DRBD_PROTO_KEEP_BITS ||
 		dev->relays > 1);
 }
@@ -498,9 +526,10 @@ static bool drbd_crash_would_loop(struct drbd_peer_device *pd, bool resynced)
 }
 
 static void drbd_peer_device_effect(struct drbd_peer_device *pd,
-				    const struct drbd_state_vector *snap,
 				    const struct drbd_effect *e)
 {
+	struct drbd_wire_state state;
+	struct drbd_wire_error err;
 	bool resynced;
 
 	switch (e->kind) {
@@ -509,7 +538,7 @@ static void drbd_peer_device_effect(struct drbd_peer_device *pd,
 		break;
 	case DRBD_DO_SEND_UUIDS:
 		resynced = e->arg == DRBD_EFFECT_GOT_STABLE &&
-			   drbd_leave_bits_to_recheck(pd, snap);
+			   drbd_leave_bits_to_recheck(pd, e->detail);
 		if (drbd_crash_would_loop(pd, resynced)) {
 			drbd_send_uuids(pd, 0);
 			break;
@@ -525,9 +554,11 @@ static void drbd_peer_device_effect(struct drbd_peer_device *pd,
 		drbd_send_sizes(pd, 0);
 		break;
 	case DRBD_DO_SEND_STATE:
-		if (drbd_attach_has_failed(pd, snap))
+		drbd_wire_state_decode(e->detail, DRBD_PROTO_9_MAX, &state,
+				       &err);
+		if (drbd_attach_has_failed(pd, &state))
 			break;
-		drbd_effect_send_state(pd, snap);
+		drbd_effect_send_state(pd, state);
 		/* An 8.4 peer does not reply to an attach that it refuses. */
 		if (drbd_conn_is_84(pd->conn) &&
 		    READ_ONCE(pd->told_disk) == DRBD_D_NEGOTIATING)
@@ -542,7 +573,7 @@ static void drbd_peer_device_effect(struct drbd_peer_device *pd,
 				       "pri-on-incon-degr");
 		break;
 	default:
-		drbd_resync_effect_deferred(pd, snap, e);
+		drbd_resync_effect_deferred(pd, e);
 		break;
 	}
 }
@@ -602,12 +633,11 @@ static void drbd_device_effect(struct drbd_device *dev,
 }
 
 static void drbd_connection_effect(struct drbd_connection *conn,
-				   const struct drbd_state_vector *snap,
 				   const struct drbd_effect *e)
 {
 	switch (e->kind) {
 	case DRBD_DO_SEND_ROLE:
-		drbd_send_role(conn, snap->new.role);
+		drbd_send_role(conn, DRBD_ROLE_SECONDARY);
 		break;
 	case DRBD_DO_START_RECEIVER:
 		drbd_receiver_start(conn);
@@ -645,7 +675,6 @@ static void drbd_resource_effect(struct drbd_resource *res,
 }
 
 static void drbd_state_effect_deferred(struct drbd_states *st,
-				       const struct drbd_state_vector *snap,
 				       const struct drbd_effect *e)
 {
 	struct drbd_resource *res = drbd_states_resource(st);
@@ -660,10 +689,6 @@ static void drbd_state_effect_deferred(struct drbd_states *st,
 		drbd_resync_after_update(e->kind == DRBD_DO_SUSPEND_DEPENDANTS);
 		return;
 	}
-	if (e->kind == DRBD_DO_COMPLETE) {
-		drbd_resync_change_sent(res, snap);
-		return;
-	}
 	/* Needed even if the peer that it names has been deleted since. */
 	if (e->kind == DRBD_DO_NEW_UUID)
 		node_id = DRBD_NO_NODE;
@@ -673,11 +698,13 @@ static void drbd_state_effect_deferred(struct drbd_states *st,
 		dev = drbd_device_find(res, e->volume);
 	if (conn && dev)
 		pd = drbd_peer_device_find(conn, e->volume);
-	if (pd && (e->kind == DRBD_DO_HELPER_PRI_ON_INCON ||
-		   drbd_peer_repl(pd) >= DRBD_R_ESTABLISHED))
-		drbd_peer_device_effect(pd, snap, e);
+	if (pd && e->kind == DRBD_DO_COMPLETE)
+		drbd_resync_state_sent(pd, e->detail);
+	else if (pd && (e->kind == DRBD_DO_HELPER_PRI_ON_INCON ||
+			drbd_peer_repl(pd) >= DRBD_R_ESTABLISHED))
+		drbd_peer_device_effect(pd, e);
 	if (conn && e->volume == DRBD_NO_VOLUME)
-		drbd_connection_effect(conn, snap, e);
+		drbd_connection_effect(conn, e);
 	if (dev && node_id == DRBD_NO_NODE)
 		drbd_device_effect(dev, e);
 	if (node_id == DRBD_NO_NODE && e->volume == DRBD_NO_VOLUME)

@@ -552,9 +552,7 @@ static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 	h->peer_disk =
 		drbd_uuid_negotiated_disk(pd->state.disk, pd->uuids.flags);
 	h->stable = drbd_uuid_stable(&env);
-	h->peer_lags = drbd_diskless_peer_behind(&dev->uuids, &pd->uuids,
-						 &dev->exposed,
-						 !st->s.suspend_on_no_quorum);
+	h->peer_lags = drbd_peer_lags_exposed(pd);
 	h->peer_forks = drbd_uuid_peer_forks(&dev->uuids, &env, &pd->uuids,
 					     h->peer_role == DRBD_ROLE_PRIMARY);
 	h->last_disk = drbd_uuid_last_disk(&env);
@@ -896,9 +894,8 @@ static bool drbd_peer_took_over(const struct drbd_peer_device *pd)
 
 /*
  * on-suspended-primary-outdated force-secondary. This is decided before the
- * vote, because the target of a connect is not told why it fails, and because a
- * NO would end in StandAlone. Returns true if we were demoted and the handshake
- * must be repeated.
+ * vote, as the target of a connect is not told why it fails, and a NO would end
+ * in StandAlone. Returns true if we were demoted and must repeat the handshake.
  */
 static bool drbd_handshake_force_secondary(struct drbd_peer_device *pd,
 					   enum drbd_disk disk)
@@ -1070,13 +1067,12 @@ drbd_repl_from_peer_state(struct drbd_peer_device *pd, enum drbd_disk disk,
 	struct drbd_handshake_result r;
 
 	if (disk < DRBD_D_NEGOTIATING || state->disk < DRBD_D_NEGOTIATING ||
+	    !(starting || attach || pd->consider_resync || crashed) ||
 	    !pd->uuids_valid)
 		return repl;
 	if (starting)
 		return state->conn == DRBD_R_STARTING_SYNC_S ?
 		       DRBD_R_WF_BITMAP_T : DRBD_R_WF_BITMAP_S;
-	if (!attach && !pd->consider_resync && !crashed)
-		return repl;
 	pd->consider_resync = false;
 	drbd_handshake_compare(pd, attach, &r);
 	if (r.outcome != DRBD_OUTCOME_CONNECT) {
@@ -1084,6 +1080,8 @@ drbd_repl_from_peer_state(struct drbd_peer_device *pd, enum drbd_disk disk,
 		/* Unless only an attach fails, let a new handshake decide. */
 		if (!attach && disk != DRBD_D_NEGOTIATING)
 			drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
+		else if (r.notices & DRBD_HS_MAYBE_UNUSED)
+			pd->consider_resync = true; /* the attach may go on */
 		return repl;
 	}
 	/* The source of a running resync has been promoted. */
@@ -1149,9 +1147,8 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 	enum drbd_rv rv;
 	int c, d, err;
 	s8 neg = DRBD_NEG_PENDING;
-	bool leaves_behind;
+	bool leaves_behind, stale;
 	bool missed;
-	bool stale;
 
 	spin_lock_irq(&st->lock);
 	sp = drbd_pd_state(pd);
@@ -1175,6 +1172,8 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 	drbd_req_kick_waiting(pd->dev);
 	missed = drbd_new_volume_missed_peer(pd, before);
 	spin_unlock_irq(&st->lock);
+	if (missed)
+		drbd_outdate_older_disk(pd);
 	if (missed || drbd_resync_both_are_source(before, state->conn)) {
 		drbd_warn(pd, "disks must be compared; reconnecting\n");
 		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);

@@ -471,6 +471,7 @@ static bool third_disk_on_both_sides(const struct drbd_uuid_compare_input *c)
  * The peer retries until then. A third node cannot tell which generation is the
  * unused one; it retries too if quorum or fencing implies that one must be. In
  * an attach, only the attaching disk can revert, and must be attached again.
+ * It does so for any good peer, whose disk its resync could leave Outdated.
  */
 static void revert_unused_generation(const struct drbd_handshake *h,
 				     struct drbd_handshake_result *r)
@@ -487,18 +488,17 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 		       (h->disk == DRBD_D_OUTDATED ? h->peer_disk >= h->disk :
 			h->peer_disk > DRBD_D_OUTDATED && c->connecting &&
 			c->view->flags & DRBD_UUID_FLAG_RECONNECT);
-	/*
-	 * The peer serves a Primary without our generation. That only counts
-	 * for a good disk, as others take writes without adopting their UUID.
-	 */
+	/* Only a good disk counts: others take writes without their UUID. */
 	bool used = h->peer_disk > DRBD_D_OUTDATED &&
 		    (h->peer_role == DRBD_ROLE_PRIMARY ||
+		     (h->attach && h->disk > DRBD_D_INCONSISTENT) ||
 		     !(c->view->flags & DRBD_UUID_FLAG_STABLE));
 	bool source = drbd_strategy_is_source(r->d.strategy);
-	/* This Primary would lose its data to the generation of the peer. */
+	/* Our good disk would lose its data to the generation of the peer. */
 	bool took_over = drbd_strategy_is_target(r->d.strategy) &&
-			 h->role == DRBD_ROLE_PRIMARY &&
-			 h->own_disk == DRBD_D_UP_TO_DATE;
+			 (h->attach ? h->own_disk > DRBD_D_OUTDATED :
+			  h->role == DRBD_ROLE_PRIMARY &&
+			  h->own_disk == DRBD_D_UP_TO_DATE);
 	/* An Outdated disk cannot use the quorum that its neighbors give it. */
 	bool quorate = h->attach ? h->own_disk != DRBD_D_NEGOTIATING :
 		h->sb.quorum && h->sb.quorate && h->disk != DRBD_D_OUTDATED;
@@ -979,6 +979,7 @@ static bool uuid_rotation_forks(const struct drbd_uuids *ids,
 				u64 last)
 {
 	const struct drbd_peer_uuids *view = env->peer[from].uuids;
+	u64 tracked = view->bitmap[ids->self];
 
 	if (env->disk != DRBD_D_UP_TO_DATE ||
 	    env->peer[from].disk == DRBD_D_INCONSISTENT ||
@@ -987,12 +988,11 @@ static bool uuid_rotation_forks(const struct drbd_uuids *ids,
 	/* @from tracks us by our UUID, but had another: we missed that one. */
 	if (drbd_peer_has_uuid(view, ids->current_uuid))
 		return !drbd_uuid_equal(last, ids->current_uuid) &&
-		       drbd_uuid_equal(view->bitmap[ids->self],
-				       ids->current_uuid);
-	/*
-	 * @from lacks our generation. It has diverged if it lists a Primary as
-	 * weak for another reason than its disk, or if we have left it behind.
-	 */
+		       drbd_uuid_equal(tracked, ids->current_uuid);
+	/* Each lacks a UUID of the other. @tracked may outlast a resync. */
+	if (drbd_uuid_is_valid(tracked) && drbd_uuid_is_behind(ids, last))
+		return true;
+	/* Has @from lost a Primary with a good disk, or is it left behind? */
 	return view->node_mask & drbd_uuid_good_primaries(env) ||
 	       ids->slots[from].uuid;
 }
@@ -1192,16 +1192,13 @@ static void follow_strong_nodes(struct drbd_uuids *ids,
 
 /*
  * A Primary, now at @dagtag, rotated its current UUID to @uuid. The nodes in
- * @weak do not get its writes. @fresh is a random UUID.
+ * @weak do not get its writes. @fresh is a random UUID. The old UUID stays in a
+ * slot or the history, for nodes that are not told yet.
  *
- * The UUID is not adopted by a weak node, which misses the writes; by an
- * Inconsistent one, which the Primary tracks by its old UUID; or by a
- * Negotiating one, whose peers are about to judge it by its UUID.
- *
- * A weak node can be UpToDate if it attached and compared with peers that did
- * not know this generation either. It is outdated, or it would adopt the next.
- *
- * The old UUID stays in a slot or the history, for nodes that are not told yet.
+ * The UUID is not adopted by an Inconsistent node, which the Primary tracks by
+ * its old UUID; by a Negotiating one, whose peers are about to judge it by its
+ * UUID; or by a weak one. That can be UpToDate if it attached among peers that
+ * lacked this generation too. It is outdated, or it would adopt the next.
  */
 void drbd_uuid_received_new_current(struct drbd_uuids *ids,
 				    const struct drbd_uuid_env *env, u64 uuid,
@@ -1268,7 +1265,10 @@ unsigned int drbd_uuid_received_current(struct drbd_uuids *ids,
 	/* The mask of a Secondary with a disk lists its Primaries instead. */
 	if (peer->role != DRBD_ROLE_SECONDARY || peer->disk < DRBD_D_NEGOTIATING)
 		peer->uuids->node_mask = *weak;
-	peer->uuids->current_uuid = uuid;
+	/* If this crossed our new UUID, keep that as drbd_uuid_store() does. */
+	if (!rotates_without_disk(ids, env) || !drbd_peer_is_past(peer, uuid) ||
+	    peer->role != DRBD_ROLE_SECONDARY || peer->disk < DRBD_D_UP_TO_DATE)
+		peer->uuids->current_uuid = uuid;
 	if (!(ids->slots[from].flags & DRBD_MDF_HAVE_BITMAP))
 		ids->slots[from].flags |= DRBD_MDF_NODE_EXISTS;
 	if (peer->role == DRBD_ROLE_PRIMARY &&

@@ -38,7 +38,7 @@ struct drbd_handshake {
 	enum drbd_disk peer_disk;	/* as reported, never Negotiating */
 	enum drbd_disk own_disk;	/* actual; the peer cannot mirror it */
 	bool stable;			/* this node is */
-	bool peer_lags;			/* may lack writes completed here */
+	bool peer_lags;			/* see drbd_peer_lags_exposed() */
 	bool peer_forks;		/* diverged from an UpToDate peer */
 	bool last_disk;			/* see drbd_uuid_last_disk() */
 	bool attach;			/* the nodes are connected already */

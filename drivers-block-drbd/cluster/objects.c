@@ -230,7 +230,7 @@ struct drbd_connection *drbd_connection_create(struct drbd_resource *res,
 	init_completion(&conn->receiver_done);
 	complete_all(&conn->receiver_done);
 	INIT_WORK(&conn->ping_work, drbd_ping_work);
-	INIT_WORK(&conn->pong_work, drbd_pong_work);
+	INIT_WORK(&conn->ping_ack_work, drbd_ping_ack_work);
 	INIT_DELAYED_WORK(&conn->probe_work, drbd_probe_work);
 	INIT_DELAYED_WORK(&conn->connect_work, drbd_connect_work);
 	INIT_WORK(&conn->fence_work, drbd_fence_work);
@@ -310,7 +310,7 @@ void drbd_connection_unregister(struct drbd_connection *conn)
 	cancel_delayed_work_sync(&conn->connect_work);
 	disable_delayed_work_sync(&conn->probe_work);
 	disable_work_sync(&conn->ping_work);
-	cancel_work_sync(&conn->pong_work);
+	cancel_work_sync(&conn->ping_ack_work);
 	synchronize_rcu();
 	drbd_incoming_destroy(conn);
 	drbd_outgoing_destroy(conn);

@@ -352,7 +352,7 @@ static bool drbd_peer_may_be_revived(struct drbd_peer_device *pd)
 	if (!sp || sp->old.repl != DRBD_R_OFF || sp->old.forced_out ||
 	    sp->old.disk > DRBD_D_OUTDATED ||
 	    st->s.old.role == DRBD_ROLE_PRIMARY ||
-	    pd->dev->res->cluster.still_away & drbd_node_mask(node) ||
+	    pd->dev->res->cluster.known_lost & drbd_node_mask(node) ||
 	    pd->conn->conf.fencing_policy == DRBD_FENCING_DONT_CARE)
 		return false;
 	/* Do not take away a quorum that relies on this state. */
@@ -859,6 +859,33 @@ drbd_fence_propose_result(struct drbd_connection *conn,
 	return best;
 }
 
+/*
+ * With resource-only, a second Primary does not wait until it has fenced us. If
+ * we have lost quorum, and another node besides the peer of @conn, those may
+ * have kept it and completed writes. Fencing them must not restore our quorum.
+ * A peer that we have lost as a Secondary has to fence us before its promotion.
+ */
+static bool drbd_fence_comes_too_late(struct drbd_connection *conn)
+{
+	const struct drbd_state_vector *s = &conn->res->st.s;
+	bool second = false, unknown = false;
+	unsigned int c, d;
+
+	if (conn->conf.fencing_policy != DRBD_FENCING_RESOURCE_ONLY ||
+	    !conn->conf.two_primaries || s->old.role != DRBD_ROLE_PRIMARY ||
+	    drbd_state_all_quorate(s, DRBD_OLD))
+		return false;
+	for (c = 0; c < s->nconn; c++) {
+		second |= s->conn[c].old.may_be_primary;
+		for (d = 0; d < s->ndev; d++) {
+			if (s->conn[c].node_id != conn->node_id &&
+			    drbd_state_pd(s, d, c)->old.disk == DRBD_D_UNKNOWN)
+				unknown = true;
+		}
+	}
+	return second && unknown;
+}
+
 static bool drbd_fence_apply_exit_code(struct drbd_connection *conn, int code,
 				       unsigned int connects)
 {
@@ -882,10 +909,16 @@ static bool drbd_fence_apply_exit_code(struct drbd_connection *conn, int code,
 			  "ignoring the fence-peer exit code: peer reconnected\n");
 		return false;
 	}
+	if (drbd_fence_comes_too_late(conn)) {
+		drbd_change_cancel(&chg);
+		drbd_warn(conn,
+			  "ignoring the fence-peer exit code: another Primary may have quorum\n");
+		return false;
+	}
 	drbd_fence_result(code, fc.fencing, fc.best_disk, &result);
 	best = drbd_fence_propose_result(conn, &result);
 	res->cluster.fenced |= drbd_node_mask(conn->node_id);
-	res->cluster.still_away |= drbd_node_mask(conn->node_id);
+	res->cluster.known_lost |= drbd_node_mask(conn->node_id);
 	rv = drbd_change_end(&chg);
 	if (result.broken || result.against_policy)
 		drbd_err(conn, "fence-peer helper returned %d (%s)\n", code,

@@ -88,6 +88,60 @@ static u64 drbd_uuid_false_equals(const struct drbd_uuids *ids,
 	return nodes & ~weak;
 }
 
+/*
+ * If the disk of a Primary fails while it stores a new UUID, that node sends it
+ * like a diskless one, and lists itself as weak. Its disk may have the UUID all
+ * the same. Returns the mask of @node if that is possible, and else 0.
+ */
+static u64 drbd_uuid_failing_creator(const struct drbd_uuid_env *env, int node)
+{
+	enum drbd_disk disk = env->peer[node].disk;
+
+	return disk == DRBD_D_UP_TO_DATE || disk == DRBD_D_FAILED ||
+	       disk == DRBD_D_DETACHING ? drbd_node_mask(node) : 0;
+}
+
+/*
+ * The new UUID from @pd may have crossed our current one, which is from another
+ * Primary. Each can be on disks that miss the writes of the other's creator.
+ * Returns the mask of the disks that our UUID has left behind, but that may
+ * have the new one. @theirs returns the @weak disks that may have ours.
+ */
+static u64 drbd_uuid_left_by_one(struct drbd_peer_device *pd,
+				 const struct drbd_uuid_env *env, u64 weak,
+				 u64 *theirs)
+{
+	const struct drbd_uuids *ids = &pd->dev->uuids;
+	int from = pd->conn->node_id;
+	u64 disks = 0, left = 0;
+	int n;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	*theirs = 0;
+	if (!pd->conn->conf.two_primaries || !pd->dev->res->cluster.dual ||
+	    env->disk != DRBD_D_UP_TO_DATE ||
+	    weak & drbd_node_mask(ids->self) || ids->creator == from ||
+	    drbd_peer_has_uuid(&pd->uuids, ids->current_uuid))
+		return 0;
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_slot *slot = &ids->slots[n];
+
+		/* An Inconsistent disk adopts no UUID. */
+		if (n == ids->self || !(slot->flags & DRBD_MDF_HAVE_BITMAP) ||
+		    (drbd_uuid_connected(&env->peer[n]) &&
+		     env->peer[n].disk == DRBD_D_INCONSISTENT))
+			continue;
+		disks |= drbd_node_mask(n);
+		if (slot->uuid &&
+		    !drbd_uuid_equal(slot->uuid, ids->current_uuid))
+			left |= drbd_node_mask(n);
+	}
+	*theirs = disks & weak &
+		  (~left | drbd_uuid_failing_creator(env, ids->creator));
+	return left & (~weak | drbd_uuid_failing_creator(env, from));
+}
+
 static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 					u64 weak)
 {
@@ -95,7 +149,7 @@ static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 	struct drbd_states *st = &dev->res->st;
 	struct drbd_new_current_result r = { .views_only = true };
 	struct drbd_uuid_env env;
-	u64 behind;
+	u64 behind, ours, theirs, next = uuid;
 
 	spin_lock_irq(&st->lock);
 	drbd_volume_uuid_env(dev, &env);
@@ -108,18 +162,31 @@ static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 		weak |= drbd_node_mask(dev->res->node_id);
 	/* If disks are @behind, take a successor of @uuid to stay ahead. */
 	behind = drbd_uuid_false_equals(&dev->uuids, &env, weak);
+	/*
+	 * Never share a UUID with a disk that has been left behind. If that
+	 * rules out @uuid, keep ours. If it rules out both, take their sum,
+	 * which is the same on all disks, whichever of the two came first.
+	 */
+	ours = drbd_uuid_left_by_one(pd, &env, weak, &theirs);
+	if (behind)
+		next = get_random_u64();
+	else if (ours)
+		next = (uuid & ~DRBD_UUID_PRIMARY) + dev->uuids.current_uuid;
 	if (drbd_uuid_overtaken(&dev->uuids, &env, uuid) ||
-	    drbd_new_uuid_succeeds(dev, weak))
+	    drbd_new_uuid_succeeds(dev, weak)) {
 		dev->md_dirty |= drbd_uuid_push_history(&dev->uuids, uuid);
-	else
-		drbd_uuid_received_new_current(&dev->uuids, &env,
-					       behind ? get_random_u64() : uuid,
-					       weak | behind,
+	} else if (ours && !theirs && !behind) {
+		dev->md_dirty |= drbd_uuid_push_history(&dev->uuids, uuid);
+		r.tell = ~0ULL;
+	} else {
+		drbd_uuid_received_new_current(&dev->uuids, &env, next,
+					       weak | behind | ours,
 					       pd->conn->in.dagtag.last,
 					       get_random_u64(), &r);
+	}
 	if (!r.views_only) {
 		drbd_uuid_push_history(&dev->uuids, uuid);
-		dev->uuids.creator = pd->conn->node_id;
+		dev->uuids.creator = ours ? dev->uuids.self : pd->conn->node_id;
 		dev->md_dirty = true;
 		dev->left_out = 0;
 	}
@@ -145,22 +212,10 @@ static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 }
 
 /* Does this Primary write without a disk that is not among the @weak ones? */
-static noinline_for_stack bool drbd_misses_disk(struct drbd_device *dev,
-						u64 weak)
+static bool drbd_misses_disk(struct drbd_device *dev, u64 weak)
 {
-	struct drbd_uuid_env env;
-	int n;
-
-	lockdep_assert_held(&dev->res->st.lock);
-
-	drbd_volume_uuid_env(dev, &env);
-	for (n = 0; env.role == DRBD_ROLE_PRIMARY && n < DRBD_NODES; n++) {
-		if (env.peer[n].configured && !env.peer[n].no_bitmap &&
-		    !drbd_uuid_connected(&env.peer[n]) &&
-		    !(weak & drbd_node_mask(n)))
-			return true;
-	}
-	return false;
+	return dev->res->st.s.old.role == DRBD_ROLE_PRIMARY &&
+	       drbd_absent_disks(dev, DRBD_D_DISKLESS) & ~weak;
 }
 
 /* Only a Primary tells which nodes its current UUID has left behind. */
@@ -173,8 +228,7 @@ static u64 drbd_peer_weak_nodes(struct drbd_peer_device *pd)
 static void drbd_set_exposed_uuid(struct drbd_device *dev, u64 uuid, u64 weak)
 {
 	guard(spinlock_irq)(&dev->res->st.lock);
-	if (!drbd_uuid_equal(uuid, dev->uuids.exposed) &&
-	    drbd_misses_disk(dev, weak))
+	if (drbd_misses_disk(dev, weak))
 		drbd_req_state(dev)->old.want_new_uuid = true;
 	drbd_uuid_set_exposed(&dev->uuids, uuid, dev->res->st.s.old.role);
 	dev->exposed_later = 0;
@@ -275,10 +329,28 @@ void drbd_reconnect_if_attached_outdated(struct drbd_peer_device *pd,
 		drbd_transport_abort(pd->conn->transport);
 }
 
+/* Are both disks newly created, or is it clear that they have the same data? */
+static bool drbd_nothing_to_compare(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	u64 own = dev->uuids.current_uuid;
+
+	if (drbd_uuid_unset(own) && drbd_uuid_unset(pd->uuids.current_uuid))
+		return true;
+	return pd->uuids_valid && pd->state.disk == drbd_req_disk(dev) &&
+	       drbd_uuid_equal(pd->uuids.current_uuid, own) &&
+	       !pd->uuids.dirty_bits &&
+	       !drbd_volume_out_of_sync(dev, pd->conn->node_id);
+}
+
 /*
  * Has a new volume gone ahead without the peer's disk, by an attach or by a
  * generation that a diskless Primary has started? @repl is our replication
  * state before the peer's latest P_STATE.
+ *
+ * An Established volume has too if both nodes attach at once, each taking the
+ * other for Diskless. That is common when a volume is added on all nodes, and
+ * must not interrupt the other volumes without need.
  */
 bool drbd_new_volume_missed_peer(struct drbd_peer_device *pd,
 				 enum drbd_repl repl)
@@ -288,13 +360,52 @@ bool drbd_new_volume_missed_peer(struct drbd_peer_device *pd,
 	lockdep_assert_held(&dev->res->st.lock);
 
 	if (repl != DRBD_R_OFF)
-		return false;
+		return drbd_pd_state(pd)->old.disk <= DRBD_D_ATTACHING &&
+		       pd->state.disk > DRBD_D_NEGOTIATING &&
+		       drbd_req_disk(dev) > DRBD_D_NEGOTIATING &&
+		       !drbd_nothing_to_compare(pd);
 	if (drbd_req_disk(dev) >= DRBD_D_NEGOTIATING)
 		return pd->state.disk >= DRBD_D_NEGOTIATING;
 	return dev->res->st.s.old.role == DRBD_ROLE_PRIMARY &&
 	       pd->state.disk == DRBD_D_UP_TO_DATE && pd->uuids_valid &&
 	       !drbd_uuid_unset(dev->uuids.exposed) &&
 	       !drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.exposed);
+}
+
+/*
+ * A Secondary with older data must not be promoted while we reconnect to
+ * compare the disks. If that is this node, outdate the disk. If it is the peer,
+ * give it ping-timeout to read our P_STATE, do the same and drop the
+ * connection. DRBD 9.3 does neither.
+ */
+void drbd_outdate_older_disk(struct drbd_peer_device *pd)
+{
+	struct drbd_connection *conn = pd->conn;
+	unsigned int ms = 100 * READ_ONCE(conn->conf.ping_timeo);
+	const struct drbd_uuids *ids = &pd->dev->uuids;
+	struct drbd_states *st = &conn->res->st;
+	bool older, newer;
+
+	scoped_guard(spinlock_irq, &st->lock) {
+		u64 peer = pd->uuids.current_uuid;
+
+		if (!pd->uuids_valid || drbd_uuid_unset(peer))
+			return;
+		older = st->s.old.role == DRBD_ROLE_SECONDARY &&
+			pd->state.disk == DRBD_D_UP_TO_DATE &&
+			drbd_uuid_is_behind(ids, peer) &&
+			drbd_peer_has_uuid(&pd->uuids, ids->current_uuid);
+		newer = pd->state.role == DRBD_ROLE_SECONDARY &&
+			drbd_req_disk(pd->dev) == DRBD_D_UP_TO_DATE &&
+			!drbd_uuid_is_behind(ids, peer) &&
+			!drbd_peer_has_uuid(&pd->uuids, ids->current_uuid);
+	}
+	if (older)
+		drbd_outdate_disk(pd->dev, "peer-uuids");
+	else if (newer)
+		wait_event_timeout(st->wait,
+				   drbd_conn_cstate(conn) != DRBD_C_CONNECTED,
+				   msecs_to_jiffies(ms));
 }
 
 /*
@@ -364,6 +475,7 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 {
 	struct drbd_device *dev = pd->dev;
 	struct drbd_states *st = &dev->res->st;
+	int node = pd->conn->node_id;
 	struct drbd_uuid_env env;
 	unsigned int todo;
 	bool connecting;
@@ -384,9 +496,12 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 	}
 	drbd_volume_uuid_env(dev, &env);
 	/* Not set if the volume has been deleted meanwhile. */
-	env.peer[pd->conn->node_id].uuids = &pd->uuids;
-	todo = drbd_uuid_received_current(&dev->uuids, &env, pd->conn->node_id,
-					  uuid, &weak);
+	env.peer[node].uuids = &pd->uuids;
+	if (drbd_uuid_no_disk_adopts(&dev->uuids, &env, node, uuid, weak))
+		todo = DRBD_RECV_FORK;
+	else
+		todo = drbd_uuid_received_current(&dev->uuids, &env, node, uuid,
+						  &weak);
 	pd->hs_uuids |= connecting || todo & DRBD_RECV_GOT_CURRENT;
 	pd->hs_outdate |= !!(todo & DRBD_RECV_OUTDATE_CONNECT);
 	if (todo & DRBD_RECV_OUTDATE)
@@ -394,9 +509,8 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 	if (todo & DRBD_RECV_EXPOSE &&
 	    !drbd_uuid_equal(uuid, dev->uuids.exposed)) {
 		dev->exposed.followed = uuid;
-		/* The sender's own disk may have got it before it failed. */
 		dev->exposed.followed_weak =
-			weak & ~drbd_node_mask(pd->conn->node_id);
+			weak & ~drbd_uuid_failing_creator(&env, node);
 	}
 	drbd_note_peer_ahead(pd, env.disk);
 	spin_unlock_irq(&st->lock);
@@ -457,6 +571,7 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 	struct drbd_state_pd *sp;
 	unsigned int todo;
 	bool unconfirmed;
+	u64 theirs;
 
 	drbd_volume_uuid_env(dev, &env);
 	*flush = !(got->flags & DRBD_UUID_FLAG_STABLE) &&
@@ -503,8 +618,10 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 	if (todo & DRBD_RECV_CANCEL_ROTATE &&
 	    drbd_misses_disk(dev, drbd_peer_weak_nodes(pd)))
 		todo &= ~(DRBD_RECV_CANCEL_ROTATE | DRBD_RECV_EXPOSE_LATER);
+	/* The choice is only free if both UUIDs leave the same disks behind. */
 	if (todo & DRBD_RECV_NEW_CURRENT &&
-	    drbd_uuid_rotation_crossed(&dev->uuids, &env, node)) {
+	    !drbd_uuid_left_by_one(pd, &env, got->node_mask, &theirs) &&
+	    !theirs && drbd_uuid_rotation_crossed(&dev->uuids, &env, node)) {
 		todo &= ~DRBD_RECV_NEW_CURRENT;
 		dev->md_dirty |=
 			drbd_uuid_push_history(&dev->uuids, got->current_uuid);
@@ -1183,315 +1300,4 @@ int drbd_force_new_current_uuid(struct drbd_cmd *cmd,
 out:
 	drbd_put_ldev(dev);
 	return rv;
-}
-
-/*
- * Recovery when no disk is UpToDate
- *
- * A disk is outdated as soon as other nodes may go on without it. They may fail
- * before they do, or have had no data on this volume. Once all other disks are
- * present and none has had newer data, the disk cannot have missed a write.
- *
- * The metadata alone does not prove that, because the newer disk may have been
- * replaced, invalidated or forgotten. So this node must have been running, and
- * tracking its peers' disks, ever since its own was at least Consistent.
- */
-
-/*
- * Does the peer show that newer data exists, or may have existed? It does if we
- * are its sync target, if its metadata was recreated since our disk was good,
- * or if its UUID is newer. An Outdated or Consistent disk of our last good
- * generation does not, even as our sync source.
- */
-static bool drbd_peer_may_be_newer(struct drbd_device *dev, int node,
-				   const struct drbd_pd_vals *sp)
-{
-	struct drbd_peer_device *pd = drbd_device_peer(dev, node);
-
-	if (sp->repl == DRBD_R_OFF || sp->disk < DRBD_D_INCONSISTENT)
-		return false;
-	if (!pd || !pd->uuids_valid)
-		return true;
-	if ((sp->disk == DRBD_D_OUTDATED || sp->disk == DRBD_D_CONSISTENT) &&
-	    drbd_uuid_equal(pd->uuids.current_uuid, dev->last_good))
-		return false;
-	return drbd_repl_disk_limits(sp->repl)->disk_max < DRBD_D_UP_TO_DATE ||
-	       (drbd_uuid_unset(pd->uuids.current_uuid) &&
-		!(dev->blank & drbd_node_mask(node))) ||
-	       drbd_uuid_is_behind(&dev->uuids, pd->uuids.current_uuid);
-}
-
-static bool drbd_peer_is_blank(struct drbd_device *dev, int node,
-			       const struct drbd_pd_vals *sp)
-{
-	struct drbd_peer_device *pd = drbd_device_peer(dev, node);
-
-	return sp->repl != DRBD_R_OFF && sp->disk == DRBD_D_INCONSISTENT &&
-	       pd && drbd_uuid_unset(pd->uuids.current_uuid);
-}
-
-/* Track in @dev->rivals which nodes have a disk that could get newer data. */
-static void drbd_update_rivals(struct drbd_device *dev, unsigned int d)
-{
-	struct drbd_states *st = &dev->res->st;
-	const struct drbd_state_dev *sd = &st->s.dev[d];
-	bool good = sd->old.disk >= DRBD_D_CONSISTENT;
-	int node;
-
-	dev->last_good = good ? 0 : dev->last_good ?: dev->uuids.current_uuid;
-	if (good)
-		dev->rivals = drbd_node_mask(st->s.node_id);
-	for (node = 0; dev->rivals && node < DRBD_NODES; node++) {
-		const struct drbd_state_pd *sp =
-			drbd_states_pd(st, node, dev->volume);
-
-		if (sp ? sp->bitmap :
-			 st->s.old.members & drbd_node_mask(node) ||
-			 sd->slot_flags[node] &
-			 (DRBD_MDF_HAVE_BITMAP | DRBD_MDF_NODE_EXISTS))
-			dev->rivals |= drbd_node_mask(node);
-		if (!sp || !drbd_peer_is_blank(dev, node, &sp->old))
-			dev->blank &= ~drbd_node_mask(node);
-		else if (good)
-			dev->blank |= drbd_node_mask(node);
-		if (!good && sp && drbd_peer_may_be_newer(dev, node, &sp->old))
-			dev->rivals = 0;
-	}
-}
-
-/*
- * May the Outdated disk become UpToDate? It takes an empty transaction to show
- * that the peers are still there, and that no Primary is out of reach.
- */
-bool drbd_disk_is_newest(struct drbd_device *dev)
-{
-	struct drbd_states *st = &dev->res->st;
-	const struct drbd_uuids *ids = &dev->uuids;
-	int node;
-
-	lockdep_assert_held(&st->lock);
-
-	if (!dev->rivals || dev->outdated ||
-	    drbd_req_disk(dev) != DRBD_D_OUTDATED ||
-	    !drbd_uuid_equal(ids->current_uuid, dev->last_good) ||
-	    (st->s.old.role == DRBD_ROLE_PRIMARY &&
-	     !drbd_uuid_equal(ids->current_uuid, ids->exposed)))
-		return false;
-	for (node = 0; node < DRBD_NODES; node++) {
-		const struct drbd_state_pd *sp =
-			drbd_states_pd(st, node, dev->volume);
-
-		if (node == ids->self || !(dev->rivals & drbd_node_mask(node)))
-			continue;
-		if (!sp || sp->old.repl == DRBD_R_OFF ||
-		    sp->old.repl == DRBD_R_WF_BITMAP_T ||
-		    sp->old.disk < DRBD_D_INCONSISTENT ||
-		    sp->old.disk > DRBD_D_OUTDATED ||
-		    drbd_peer_may_be_newer(dev, node, &sp->old))
-			return false;
-	}
-	return true;
-}
-
-static noinline_for_stack bool drbd_recovery_due(struct drbd_device *dev)
-{
-	struct drbd_uuid_env env;
-
-	if (dev->res->st.s.weak || !drbd_disk_is_newest(dev))
-		return false;
-	drbd_volume_uuid_env(dev, &env);
-	return drbd_uuid_may_upgrade_disk(&dev->uuids, &env);
-}
-
-/*
- * Requesting a resync that neither side started
- *
- * A resync normally starts in the handshake, or when a node reports that it has
- * become stable. A node can miss both: its source had no good data at the time,
- * or the two compared UUIDs at different moments and one now waits for the
- * other. So a node that stays without good data while a peer has it requests a
- * resync.
- */
-
-/*
- * Pick the peer to ask, if any. @remind is set if we already wait for its
- * bitmap: connected nodes compare at different times, so it may know of no
- * resync.
- */
-static noinline_for_stack struct drbd_peer_device *
-drbd_resync_request_pick_source(struct drbd_device *dev, bool *remind)
-{
-	struct drbd_states *st = &dev->res->st;
-	const struct drbd_state_pd *sp;
-	struct drbd_peer_device *pd;
-	struct drbd_uuid_env env;
-	u64 two_primaries = 0;
-	bool served;
-	int node;
-
-	lockdep_assert_held(&dev->res->st.lock);
-
-	drbd_volume_uuid_env(dev, &env);
-	/* An 8.4 peer, which is the only one, goes by disk states alone. */
-	if (st->s.nconn == 1 && drbd_state_conn_is_84(&st->s.conn[0]) &&
-	    (env.disk != DRBD_D_INCONSISTENT ||
-	     env.peer[st->s.conn[0].node_id].repl != DRBD_R_ESTABLISHED))
-		return NULL;
-	for (node = 0; node < DRBD_NODES; node++) {
-		pd = drbd_device_peer(dev, node);
-		*remind = pd && env.peer[node].repl == DRBD_R_WF_BITMAP_T &&
-			  !READ_ONCE(pd->resync.rx_open) && !pd->resync.rx_done;
-		if (*remind)
-			return pd;
-		if (pd && pd->conn->conf.two_primaries)
-			two_primaries |= drbd_node_mask(node);
-	}
-	/* We are or reach one of two Primaries, but miss the other's writes. */
-	if (st->s.weak &&
-	    (env.role == DRBD_ROLE_PRIMARY || drbd_uuid_authoritative(&env)))
-		return NULL;
-	node = drbd_uuid_pick_source(&dev->uuids, &env, two_primaries);
-	sp = drbd_states_pd(st, node, dev->volume);
-	if (!sp || sp->old.reconcile_running)
-		return NULL;
-	/*
-	 * Within one generation, the peer may be the one that lacks the last
-	 * writes of a lost Primary, and a resync would undo "outdate". But a
-	 * Primary with an unusable disk already serves the data of that peer,
-	 * which may not have lost the other Primary and sends no dagtag then.
-	 */
-	served = env.role == DRBD_ROLE_PRIMARY && env.disk <= DRBD_D_OUTDATED;
-	if (((sp->old.reconcile_owed && !served) ||
-	     (dev->outdated && env.disk == DRBD_D_OUTDATED)) &&
-	    !drbd_uuid_is_behind(&dev->uuids,
-				 env.peer[node].uuids->current_uuid))
-		return NULL;
-	return drbd_device_peer(dev, node);
-}
-
-/*
- * Schedule a resync request if needed, after a state or UUID change. With
- * on-io-error pass_on, resyncs fail for as long as the disk does, so the delay
- * doubles after every fourth request, up to about an hour.
- */
-void drbd_resync_request_schedule(struct drbd_device *dev)
-{
-	struct drbd_states *st = &dev->res->st;
-	int d = drbd_states_dev(st, dev->volume);
-	unsigned int ms = DRBD_RESYNC_REQUEST_MS << min(dev->asked / 4, 12);
-	bool remind;
-
-	lockdep_assert_held(&dev->res->st.lock);
-
-	/* The caller may hold a reference to a deleted device. */
-	if (d < 0 || xa_load(&dev->res->devices, dev->volume) != dev)
-		return;
-	drbd_update_rivals(dev, d);
-	if (st->s.dev[d].old.disk == DRBD_D_UP_TO_DATE) {
-		if (dev->asked)
-			cancel_delayed_work(&dev->ask_work);
-		dev->asked = 0;
-		dev->outdated = false;
-		return;
-	}
-	if (st->s.dev[d].old.disk >= DRBD_D_INCONSISTENT &&
-	    !delayed_work_pending(&dev->ask_work) &&
-	    (drbd_resync_request_pick_source(dev, &remind) ||
-	     drbd_recovery_due(dev)))
-		queue_delayed_work(drbd_wait_wq, &dev->ask_work,
-				   msecs_to_jiffies(ms));
-}
-
-/* drbd_resync_request_schedule() for callers that don't hold the state lock. */
-void drbd_resync_request_recheck(struct drbd_device *dev)
-{
-	spin_lock_irq(&dev->res->st.lock);
-	drbd_resync_request_schedule(dev);
-	spin_unlock_irq(&dev->res->st.lock);
-}
-
-static struct drbd_peer_device *
-drbd_resync_request_get_source(struct drbd_device *dev, bool *remind)
-{
-	struct drbd_peer_device *pd;
-
-	guard(spinlock_irq)(&dev->res->st.lock);
-	if (drbd_recovery_due(dev)) {
-		dev->asked++;
-		drbd_cluster_queue_empty_twopc(dev->res);
-	}
-	pd = drbd_resync_request_pick_source(dev, remind);
-	if (!pd || !kref_get_unless_zero(&pd->refs))
-		return NULL;
-	dev->asked++;
-	/*
-	 * Claim newer data, to get a resync despite equal UUIDs. The disk
-	 * states then decide its direction.
-	 * In protocol 118 they do not, and this disk would become the source.
-	 */
-	if (pd->conn->link.version >= 119)
-		dev->settled |= drbd_node_mask(pd->conn->node_id);
-	return pd;
-}
-
-/*
- * With equal UUIDs, protocol 118 only resyncs an Inconsistent disk. Without
- * bits, the comparison makes the disk UpToDate instead, unless it has the flag
- * of a crashed Primary. Returns false if the change is refused; the Outdated
- * disk might then be chosen as the source.
- */
-static bool drbd_resync_request_invalidate(struct drbd_peer_device *pd)
-{
-	struct drbd_device *dev = pd->dev;
-	const struct drbd_state_pd *sp;
-	struct drbd_change chg;
-
-	drbd_change_begin(&chg, &dev->res->st, DRBD_CHG_LOCAL_ONLY);
-	chg.cause = "resync-request";
-	sp = drbd_pd_state(pd);
-	if (sp && sp->old.repl == DRBD_R_ESTABLISHED &&
-	    sp->old.disk == DRBD_D_UP_TO_DATE &&
-	    (sp->oos_bits || pd->uuids.dirty_bits ||
-	     drbd_req_state(dev)->old.crashed_primary) &&
-	    drbd_req_disk(dev) == DRBD_D_OUTDATED &&
-	    drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.current_uuid))
-		drbd_req_state(dev)->new.disk = DRBD_D_INCONSISTENT;
-	if (drbd_change_end(&chg) < DRBD_SS_SUCCESS)
-		return false;
-	drbd_md_sync(dev);
-	drbd_send_current_state(pd);
-	return true;
-}
-
-void drbd_resync_request_work(struct work_struct *work)
-{
-	struct drbd_device *dev = container_of(to_delayed_work(work),
-					       struct drbd_device, ask_work);
-	struct drbd_peer_device *pd = NULL;
-	bool remind;
-
-	drbd_resync_differing_peers(dev);
-	if (!drbd_uuids_frozen(dev))
-		pd = drbd_resync_request_get_source(dev, &remind);
-	if (pd && !(remind && drbd_bitmap_give_up(pd))) {
-		drbd_info(pd, "asking for a resync\n");
-		if (drbd_conn_is_84(pd->conn)) {
-			drbd_84_request_resync(pd);
-		} else if (pd->conn->link.version >= 119 || remind ||
-			   drbd_resync_request_invalidate(pd)) {
-			/* The peer decides by the disk state that it knows. */
-			if (READ_ONCE(pd->told_disk) == DRBD_D_UP_TO_DATE)
-				drbd_send_current_state(pd);
-			drbd_send_uuids(pd, DRBD_UUID_FLAG_RESYNC |
-					    DRBD_UUID_FLAG_DISKLESS_PRIMARY);
-			if (!remind)
-				drbd_compare_now(pd,
-						 DRBD_COMPARE_DISKLESS_PRIMARY);
-		}
-	}
-	if (pd) {
-		drbd_uuid_mark_settled(pd, false);
-		drbd_peer_device_put(pd);
-	}
-	drbd_resync_request_recheck(dev);
 }

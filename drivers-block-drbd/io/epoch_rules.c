@@ -32,6 +32,7 @@ bool drbd_epoch_close(struct drbd_epoch *epoch)
 		return false;
 	epoch->nr++;
 	epoch->writes = 0;
+	epoch->bytes = 0;
 	return true;
 }
 
@@ -40,6 +41,7 @@ u32 drbd_epoch_add(struct drbd_epoch *epoch, u32 size)
 {
 	if (size)
 		epoch->writes++;
+	epoch->bytes += size;
 	return epoch->nr;
 }
 

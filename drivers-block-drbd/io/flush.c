@@ -144,6 +144,13 @@ void drbd_flush_state_changed(struct drbd_resource *res)
 	lockdep_assert_held(&res->st.lock);
 
 	xa_for_each(&res->connections, node, conn) {
+		/*
+		 * An older peer cannot ask for the pending peer ack, without
+		 * which its sync source does not know what it has missed.
+		 */
+		if (res->peer_ack.pending && conn->out.up &&
+		    conn->link.version < DRBD_PROTO_FLUSH)
+			drbd_send_peer_ack(res);
 		if (conn->flush.joined || !(nodes & drbd_node_mask(node)))
 			continue;
 		conn->flush.joined = true;

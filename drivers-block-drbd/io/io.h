@@ -269,6 +269,7 @@ void drbd_new_uuid_after_conn_loss(struct drbd_device *dev, bool rebooted);
 void drbd_outdate_disk(struct drbd_device *dev, const char *cause);
 void drbd_cancel_new_uuid(struct drbd_device *dev);
 bool drbd_new_uuid_succeeds(struct drbd_device *dev, u64 weak);
+u64 drbd_absent_disks(struct drbd_device *dev, enum drbd_disk least);
 void drbd_expose_later_uuid(struct drbd_device *dev);
 void drbd_send_uuids_to_connected(struct drbd_device *dev, u64 nodes, u64 flags,
 				  u64 exposed, u64 weak);

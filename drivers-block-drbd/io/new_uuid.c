@@ -214,17 +214,41 @@ bool drbd_new_uuid_succeeds(struct drbd_device *dev, u64 weak)
 }
 
 /*
+ * Mask of the peers that are meant to have a disk, but are not connected or
+ * have a disk state below @least.
+ */
+u64 drbd_absent_disks(struct drbd_device *dev, enum drbd_disk least)
+{
+	const struct drbd_state_vector *s = &dev->res->st.s;
+	int d = drbd_states_dev(&dev->res->st, dev->volume);
+	unsigned int c;
+	u64 nodes = 0;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	for (c = 0; d >= 0 && c < s->nconn; c++) {
+		const struct drbd_state_pd *sp = drbd_state_pd(s, d, c);
+
+		if (sp->bitmap &&
+		    (sp->old.repl < DRBD_R_ESTABLISHED || sp->old.disk < least))
+			nodes |= drbd_node_mask(s->conn[c].node_id);
+	}
+	return nodes;
+}
+
+/*
  * If the new UUIDs of two diskless Primaries cross, the disks may order them
  * differently than this node did. Expose the one that all UpToDate disks have
- * as the later one. If that is the other Primary's, it must have left all other
- * disks behind, or one of them could have it and lack our writes.
+ * as the later one. Unless that is our own, it must have left all other disks
+ * behind, or one of them could have it and lack our writes. The Primary that
+ * sent it has said which ones it did; otherwise, the bitmap UUIDs tell.
  */
 void drbd_expose_later_uuid(struct drbd_device *dev)
 {
 	const struct drbd_exposed_uuid *exposed = &dev->exposed;
-	u64 uuid = 0, others = 0;
+	u64 uuid = 0, others, left = ~0ULL;
 	struct drbd_uuid_env env;
-	int node;
+	int node, n;
 
 	guard(spinlock_irq)(&dev->res->st.lock);
 	drbd_volume_uuid_env(dev, &env);
@@ -235,22 +259,25 @@ void drbd_expose_later_uuid(struct drbd_device *dev)
 		const struct drbd_peer_uuids *view = peer->uuids;
 
 		if (!drbd_uuid_connected(peer) ||
-		    peer->disk != DRBD_D_UP_TO_DATE) {
-			if (peer->configured && !peer->no_bitmap)
-				others |= drbd_node_mask(node);
+		    peer->disk != DRBD_D_UP_TO_DATE)
 			continue;
-		}
 		if (!view || !drbd_peer_has_uuid(view, dev->uuids.exposed) ||
 		    (uuid && !drbd_uuid_equal(view->current_uuid, uuid)))
 			return;
 		uuid = view->current_uuid;
+		for (n = 0; n < DRBD_NODES; n++) {
+			if (!drbd_uuid_is_valid(view->bitmap[n]) ||
+			    drbd_uuid_equal(view->bitmap[n], uuid))
+				left &= ~drbd_node_mask(n);
+		}
 	}
 	if (drbd_uuid_unset(uuid) ||
 	    drbd_uuid_equal(uuid, dev->uuids.current_uuid))
 		return;
-	if (drbd_uuid_equal(uuid, exposed->newest) ||
-	    (drbd_uuid_equal(uuid, exposed->followed) &&
-	     !(others & ~exposed->followed_weak)))
+	others = drbd_absent_disks(dev, DRBD_D_UP_TO_DATE);
+	if (drbd_uuid_equal(uuid, exposed->followed))
+		left = exposed->followed_weak;
+	if (drbd_uuid_equal(uuid, exposed->newest) || !(others & ~left))
 		drbd_uuid_set_exposed(&dev->uuids, uuid, env.role);
 }
 

@@ -657,9 +657,10 @@ static bool drbd_peer_req_conflicts(struct drbd_peer_req *req)
 }
 
 /*
- * Is the disk Outdated or Consistent, and without the current UUID of a
- * diskless Primary? Until our P_STATE arrives, that node may take it for
- * UpToDate and complete a write with our ack alone. A resync would undo it.
+ * Is the disk Outdated or Consistent, and without the current UUID of a Primary
+ * that is diskless or is losing its disk? Until our P_STATE arrives, that node
+ * may take it for UpToDate and complete a write with our ack alone. A resync
+ * would undo it.
  */
 static bool drbd_disk_lacks_uuid(struct drbd_peer_device *pd)
 {
@@ -670,7 +671,7 @@ static bool drbd_disk_lacks_uuid(struct drbd_peer_device *pd)
 		return false;
 	sp = drbd_pd_state(pd);
 	return sp && sp->old.repl == DRBD_R_ESTABLISHED &&
-	       sp->old.disk == DRBD_D_DISKLESS &&
+	       sp->old.disk < DRBD_D_NEGOTIATING &&
 	       !drbd_uuid_equal(pd->uuids.current_uuid,
 				pd->dev->uuids.current_uuid);
 }
@@ -691,7 +692,8 @@ void drbd_peer_writes_queue(struct drbd_connection *conn)
 			req->flags &= ~DRBD_PEER_REQ_MAY_SET_IN_SYNC;
 		}
 		/* P_RECV_ACK would complete a write that is to be rejected. */
-		if (drbd_disk_lacks_uuid(pd))
+		if (drbd_req_disk(pd->dev) <= DRBD_D_FAILED ||
+		    drbd_disk_lacks_uuid(pd))
 			req->flags |= DRBD_PEER_REQ_NO_DISK;
 		if (!connected || req->flags & DRBD_PEER_REQ_NO_DISK)
 			req->flags &= ~DRBD_PEER_REQ_RECV_ACK;
@@ -947,8 +949,18 @@ int drbd_got_write(struct drbd_connection *conn, struct drbd_peer_device *pd,
 }
 
 /*
- * P_OUT_OF_SYNC from a sync source has crossed the end of our resync. The disk
- * lacks a write after all, and must not become the source for that block.
+ * Is the peer a Primary that does not know P_FLUSH_REQUESTS? A resync from a
+ * Secondary can then end before either has told us which writes we missed.
+ */
+static bool drbd_primary_cannot_flush(struct drbd_peer_device *pd)
+{
+	return pd->state.role == DRBD_ROLE_PRIMARY &&
+	       pd->conn->link.version < DRBD_PROTO_FLUSH;
+}
+
+/*
+ * P_OUT_OF_SYNC has crossed the end of our resync. The disk lacks a write after
+ * all, and must neither serve that block nor become the source for it.
  */
 static void drbd_outdate_if_finished(struct drbd_peer_device *pd)
 {
@@ -964,8 +976,9 @@ static void drbd_outdate_if_finished(struct drbd_peer_device *pd)
 	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
 	chg.cause = "out-of-sync";
 	sp = drbd_pd_state(pd);
-	if (sp && sp->old.disk == DRBD_D_UP_TO_DATE &&
-	    st->s.old.role == DRBD_ROLE_SECONDARY &&
+	if (sp && st->s.old.role == DRBD_ROLE_SECONDARY &&
+	    (sp->old.disk == DRBD_D_UP_TO_DATE ||
+	     drbd_primary_cannot_flush(pd)) &&
 	    drbd_req_disk(pd->dev) == DRBD_D_UP_TO_DATE)
 		drbd_req_state(pd->dev)->new.disk = DRBD_D_OUTDATED;
 	drbd_change_end(&chg);
@@ -1027,6 +1040,7 @@ int drbd_got_out_of_sync(struct drbd_connection *conn,
 		return -ECONNRESET;
 	drbd_io_ops->overwritten(pd, w->sector, w->blksize);
 	spin_lock_irq(&conn->res->st.lock);
+	good = drbd_req_disk(pd->dev) == DRBD_D_UP_TO_DATE;
 	/*
 	 * A third node's P_PEERS_IN_SYNC may predate this write, and must not
 	 * clear its bit. So mark it for all, as the resync would do later. That
@@ -1042,11 +1056,17 @@ int drbd_got_out_of_sync(struct drbd_connection *conn,
 		drbd_oos_update_by(pd->dev, conn->node_id,
 				   slots & drbd_slots_left_behind(pd), 0,
 				   w->sector, w->blksize);
+	} else if (sp && sp->old.repl == DRBD_R_ESTABLISHED &&
+		   drbd_primary_cannot_flush(pd) &&
+		   (!good || conn->res->st.s.old.role == DRBD_ROLE_SECONDARY)) {
+		/* Have a resync from any node that got the write bring it. */
+		drbd_oos_update(pd->dev,
+				DRBD_BM_ALL_SLOTS & ~drbd_slots_left_behind(pd),
+				0, w->sector, w->blksize);
 	}
 	pd->resync.lacks = true;
 	drbd_oos_update_peer(pd->dev, conn->node_id, w->sector, w->blksize,
 			     true);
-	good = drbd_req_disk(pd->dev) == DRBD_D_UP_TO_DATE;
 	spin_unlock_irq(&conn->res->st.lock);
 	if (good)
 		drbd_outdate_if_finished(pd);

@@ -207,11 +207,14 @@ static void drbd_barrier_ack_apply(struct drbd_connection *conn,
 
 	for (count = 0; count < check->count; count++) {
 		struct drbd_req *req = drbd_log_oldest_unconfirmed(conn, false);
+		/* A barrier ack also covers the writes that got P_NEG_ACK. */
+		bool stored = req->r.net[peer] &
+			      (DRBD_REQ_NET_OK | DRBD_REQ_NET_PENDING);
 
 		dev = req->dev;
 		drbd_req_event(req, DRBD_REQ_EV_BARRIER_ACK, peer, false);
 		/* The peer may have no disk for the other volumes. */
-		if (dev->exposed.unacked &&
+		if (stored && dev->exposed.unacked &&
 		    drbd_epoch_reached(check->epoch, dev->exposed.epoch))
 			drbd_exposed_mark_used(&dev->exposed);
 	}
@@ -713,11 +716,15 @@ static bool drbd_target_timeout_check(struct drbd_connection *conn)
 
 /*
  * The peer gets no state reports while drbd_md_store_outdated() waits for the
- * disk. Returns true if the connection needs to be checked again.
+ * disk, and no votes either if a two-phase commit waits for that. So there is a
+ * limit even without a ko-count. Returns true if the connection needs to be
+ * checked again.
  */
 static bool drbd_outdating_timeout_check(struct drbd_connection *conn)
 {
-	u64 limit = drbd_net_timeout(conn);
+	u32 tenths = conn->conf.timeout * conn->conf.ko_count ?:
+		     READ_ONCE(conn->res->opts.twopc_timeout);
+	u64 limit = div_u64((u64)tenths * HZ, 10);
 	bool watch = false, expired = false;
 	struct drbd_device *dev;
 
@@ -728,10 +735,9 @@ static bool drbd_outdating_timeout_check(struct drbd_connection *conn)
 		watch = true;
 		expired |= get_jiffies_64() - dev->outdating_since > limit;
 	}
-	if (expired && limit && drbd_conn_cstate(conn) == DRBD_C_CONNECTED) {
-		drbd_warn(conn, "failed to store the local disk state within %u.%u s x %u (timeout x ko-count)\n",
-			  conn->conf.timeout / 10, conn->conf.timeout % 10,
-			  conn->conf.ko_count);
+	if (expired && drbd_conn_cstate(conn) == DRBD_C_CONNECTED) {
+		drbd_warn(conn, "failed to store the local disk state within %u.%u s\n",
+			  tenths / 10, tenths % 10);
 		drbd_conn_lost(conn, DRBD_C_TIMEOUT);
 	}
 	return watch;

@@ -1030,6 +1030,8 @@ static bool drbd_congested(struct drbd_connection *conn,
  */
 void drbd_ahead_check(struct drbd_connection *conn, struct drbd_device *dev)
 {
+	struct drbd_epoch *epoch = &conn->res->epoch;
+	u32 fill = conn->conf.cong_fill;
 	struct drbd_peer_device *pd;
 
 	lockdep_assert_held(&conn->res->st.lock);
@@ -1038,6 +1040,13 @@ void drbd_ahead_check(struct drbd_connection *conn, struct drbd_device *dev)
 	if (conn->conf.on_congestion == DRBD_CONGESTION_BLOCK ||
 	    conn->conf.wire_protocol != DRBD_PROTOCOL_A)
 		return;
+	/*
+	 * Data is in flight until the peer has acknowledged its epoch. Do not
+	 * leave it to a write completion to close that, or a hung local disk
+	 * would reach congestion-fill on an idle link.
+	 */
+	if (fill && epoch->bytes >> SECTOR_SHIFT >= fill / 2)
+		drbd_epoch_close(epoch);
 	pd = xa_load(&conn->peer_devices, dev->volume);
 	if (!pd || pd->congested || drbd_req_disk(dev) != DRBD_D_UP_TO_DATE ||
 	    !(conn->out.congested || drbd_congested(conn, dev)))

@@ -69,6 +69,7 @@ void drbd_volume_uuid_env(struct drbd_device *dev, struct drbd_uuid_env *env)
 		return;
 	env->role = s->old.role;
 	env->disk = s->dev[d].old.disk;
+	env->sources = dev->sources;
 	env->members = s->old.members;
 	env->removed = dev->forgotten & ~s->old.members;
 	/* A peer that missed a write may resync any node to our UUID. */
@@ -257,6 +258,8 @@ void drbd_device_state_changed(struct drbd_device *dev)
 		    !dev->uuids.slots[n].uuid)
 			dev->partial[n] = 0;
 	}
+	if (d >= 0 && s->dev[d].old.disk == DRBD_D_UP_TO_DATE)
+		dev->sources = 0;
 	for (c = 0; d >= 0 && c < s->nconn; c++) {
 		if (drbd_state_pd(s, d, c)->old.repl != DRBD_R_OFF)
 			dev->doubted &= ~drbd_node_mask(s->conn[c].node_id);

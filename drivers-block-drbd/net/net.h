@@ -52,9 +52,7 @@ int drbd_send_protocol(struct drbd_connection *conn);
 int drbd_send_sync_param(struct drbd_peer_device *pd);
 u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd);
 int drbd_send_uuids(struct drbd_peer_device *pd, u64 flags);
-int drbd_send_state(struct drbd_peer_device *pd,
-		    const struct drbd_state_vector *s,
-		    enum drbd_state_when when, enum drbd_node_role role);
+int drbd_send_state(struct drbd_peer_device *pd, struct drbd_wire_state state);
 int drbd_send_current_state(struct drbd_peer_device *pd);
 int drbd_send_role(struct drbd_connection *conn, enum drbd_node_role role);
 int drbd_send_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak);
@@ -136,7 +134,7 @@ void drbd_outdate_on_leave(struct drbd_connection *conn, int c);
 void drbd_conn_lost(struct drbd_connection *conn, enum drbd_cstate why);
 void drbd_ping_work(struct work_struct *work);
 void drbd_probe_work(struct work_struct *work);
-void drbd_pong_work(struct work_struct *work);
+void drbd_ping_ack_work(struct work_struct *work);
 bool drbd_ping_peer(struct drbd_connection *conn);
 bool drbd_ping_peers(struct drbd_resource *res);
 

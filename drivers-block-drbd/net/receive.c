@@ -545,7 +545,7 @@ static int drbd_dispatch_control_packet(struct drbd_connection *conn,
 		drbd_net_ops->control_end(conn);
 	switch (number) {
 	case DRBD_P_PING:
-		queue_work(drbd_ping_wq, &conn->pong_work);
+		queue_work(drbd_ping_wq, &conn->ping_ack_work);
 		return 0;
 	case DRBD_P_PING_ACK:
 		drbd_got_ping_ack(conn);
@@ -740,10 +740,10 @@ void drbd_probe_work(struct work_struct *work)
 	drbd_request_ping(conn);
 }
 
-void drbd_pong_work(struct work_struct *work)
+void drbd_ping_ack_work(struct work_struct *work)
 {
 	struct drbd_connection *conn =
-		container_of(work, struct drbd_connection, pong_work);
+		container_of(work, struct drbd_connection, ping_ack_work);
 
 	if (drbd_conn_cstate(conn) >= DRBD_C_CONNECTING)
 		drbd_send_packet(conn, DRBD_P_PING_ACK, DRBD_NO_VOLUME, NULL,

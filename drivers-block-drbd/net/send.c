@@ -741,22 +741,8 @@ static int __drbd_send_state(struct drbd_peer_device *pd,
 	return rv;
 }
 
-/* Send the @when side of @s as P_STATE, but with @role, which may be newer. */
-int drbd_send_state(struct drbd_peer_device *pd,
-		    const struct drbd_state_vector *s,
-		    enum drbd_state_when when, enum drbd_node_role role)
+int drbd_send_state(struct drbd_peer_device *pd, struct drbd_wire_state state)
 {
-	struct drbd_wire_state state;
-	unsigned int c = 0, d = 0;
-
-	while (c < s->nconn && s->conn[c].node_id != pd->conn->node_id)
-		c++;
-	while (d < s->ndev && s->dev[d].volume != pd->dev->volume)
-		d++;
-	if (c == s->nconn || d == s->ndev)
-		return 0;
-	drbd_state_to_wire(s, d, c, when, &state);
-	state.role = role;
 	guard(mutex)(&pd->state_mutex);
 	return __drbd_send_state(pd, state);
 }

@@ -566,17 +566,28 @@ bool drbd_uuid_inherits_writes(const struct drbd_uuids *ids,
  * precaution, those for a connected disk that is at least Consistent stay too,
  * but only from protocol 120 on: before that, no two-phase commit orders the
  * resyncs of blocks that turn out to differ.
+ *
+ * If the Primary has no good disk, two peers that cannot reach each other
+ * may still differ in the last writes of a former Primary. A source that has
+ * finished has no bits left, so if a later one overwrites its blocks, only ours
+ * record the difference. From protocol 120 on, those for @env->sources
+ * therefore stay. They cover no more than the later sources have sent. Keeping
+ * those for other nodes too would make a new disk recheck the whole volume.
  */
 u64 drbd_uuid_obsolete(const struct drbd_uuids *ids,
 		       const struct drbd_uuid_env *env)
 {
 	bool primary = drbd_uuid_authoritative(env);
+	bool diskless = primary && !drbd_uuid_good_primaries(env);
 	u64 mask = 0;
 	int n;
 
 	for (n = 0; n < DRBD_NODES; n++) {
 		const struct drbd_uuid_peer *peer = &env->peer[n];
 
+		if (diskless && env->sources & drbd_node_mask(n) &&
+		    peer->proto >= DRBD_PROTO_KEEP_BITS)
+			continue;
 		if (ids->slots[n].flags & DRBD_MDF_HAVE_BITMAP &&
 		    !ids->slots[n].uuid &&
 		    (primary ? peer->disk == DRBD_D_UP_TO_DATE :
@@ -923,6 +934,37 @@ u64 drbd_uuid_weak_sources(const struct drbd_uuid_env *env, u64 weak)
 			mask |= drbd_node_mask(n);
 	}
 	return mask;
+}
+
+/*
+ * Has the Primary @from started the generation @uuid although all disks that
+ * are not @weak, ours included, are Inconsistent or Outdated? It then takes one
+ * of them for UpToDate, as the P_STATE that says otherwise is late. Our acks
+ * would overtake that packet, and complete writes that a resync must undo.
+ */
+bool drbd_uuid_no_disk_adopts(const struct drbd_uuids *ids,
+			      const struct drbd_uuid_env *env, int from,
+			      u64 uuid, u64 weak)
+{
+	int n;
+
+	if (env->peer[from].role != DRBD_ROLE_PRIMARY ||
+	    weak & drbd_node_mask(ids->self) ||
+	    drbd_uuid_equal(uuid, env->peer[from].uuids->current_uuid) ||
+	    !drbd_uuid_is_behind(ids, uuid))
+		return false;
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *peer = &env->peer[n];
+		enum drbd_disk disk = n == ids->self ? env->disk : peer->disk;
+
+		if (weak & drbd_node_mask(n))
+			continue;
+		if (n != ids->self && !drbd_uuid_connected(peer))
+			return false;
+		if (disk != DRBD_D_INCONSISTENT && disk != DRBD_D_OUTDATED)
+			return false;
+	}
+	return true;
 }
 
 /*

@@ -205,6 +205,18 @@ static void drbd_resync_forget_source(struct drbd_peer_device *pd)
 		pd->last_conn = DRBD_R_ESTABLISHED;
 }
 
+/*
+ * Is a paused source Inconsistent, and of the generation just adopted? It has
+ * nothing to add, but would keep this disk Inconsistent. And its own source may
+ * in turn be waiting for this node.
+ */
+static bool drbd_source_is_no_better(struct drbd_peer_device *pd)
+{
+	return drbd_pd_state(pd)->new.disk == DRBD_D_INCONSISTENT &&
+	       drbd_uuid_equal(pd->uuids.current_uuid,
+			       pd->dev->uuids.current_uuid);
+}
+
 static void drbd_resync_end_paused(struct drbd_device *dev, int d, u32 flags)
 {
 	struct drbd_states *st = &dev->res->st;
@@ -220,7 +232,8 @@ static void drbd_resync_end_paused(struct drbd_device *dev, int d, u32 flags)
 		if (!pd || sp->new.repl != DRBD_R_PAUSED_SYNC_T)
 			continue;
 		if ((flags & DRBD_FINISH_TAKE_UUIDS &&
-		     drbd_source_is_older(pd)) ||
+		     (drbd_source_is_older(pd) ||
+		      drbd_source_is_no_better(pd))) ||
 		    (flags & DRBD_FINISH_END_PAUSED &&
 		     !drbd_source_has_more(pd))) {
 			sp->new.repl = DRBD_R_ESTABLISHED;
@@ -246,11 +259,10 @@ drbd_resync_reassess_peers(struct drbd_device *dev, int d, u64 outdated)
 		struct drbd_peer_device *pd = drbd_device_peer(dev, node);
 
 		/*
-		 * A Primary must go on replicating to an UpToDate disk, which
-		 * may have adopted our UUID since its last report.
+		 * An UpToDate disk may have adopted our UUID since its last
+		 * report. It must get our writes, also after a later promotion.
 		 */
-		if (env.role == DRBD_ROLE_PRIMARY &&
-		    sp->new.disk == DRBD_D_UP_TO_DATE)
+		if (sp->new.disk == DRBD_D_UP_TO_DATE)
 			continue;
 		if (outdated & drbd_node_mask(node) &&
 		    sp->new.disk > DRBD_D_OUTDATED)
@@ -319,6 +331,7 @@ drbd_resync_finish_state_change(struct drbd_peer_device *pd, u64 outdated,
 	if (result.flags & DRBD_FINISH_CRASHED)
 		st->s.dev[d].new.crashed_primary = true;
 	if (input->target) {
+		dev->sources |= drbd_node_mask(pd->conn->node_id);
 		sp->new.reconcile_running = false;
 		drbd_reconcile_finished(pd, input->failed);
 		drbd_resync_forget_source(pd);

@@ -144,7 +144,7 @@ static void drbd_target_send_bitmap(struct drbd_peer_device *pd)
 	spin_unlock_irq(&st->lock);
 	if (go) {
 		drbd_bitmap_write(pd->dev);
-		/* Reset by drbd_resync_change_sent(), unless that has run. */
+		/* Reset by drbd_resync_state_sent(), unless that has run. */
 		scoped_guard(mutex, &pd->state_mutex)
 			r->bitmap_sent =
 				READ_ONCE(r->announced) == DRBD_R_WF_BITMAP_T;
@@ -232,7 +232,7 @@ static void drbd_resync_clear_obsolete(struct drbd_peer_device *pd)
 
 /*
  * The packets that announce a replication state must precede the bitmap and the
- * requests that follow from it. drbd_resync_change_sent() reruns the work.
+ * requests that follow from it. drbd_resync_state_sent() reruns the work.
  */
 static bool drbd_repl_announced(struct drbd_peer_device *pd)
 {
@@ -628,7 +628,6 @@ static void drbd_resync_drain(struct drbd_peer_device *pd)
 
 /* Deferred resync effects for a peer device, in the state worker. */
 void drbd_resync_effect_deferred(struct drbd_peer_device *pd,
-				 const struct drbd_state_vector *snap,
 				 const struct drbd_effect *e)
 {
 	switch (e->kind) {
@@ -661,8 +660,8 @@ void drbd_resync_effect_deferred(struct drbd_peer_device *pd,
 	}
 }
 
-static void drbd_resync_state_sent(struct drbd_peer_device *pd,
-				   enum drbd_repl repl)
+/* All packets announcing the change to @repl have been sent. */
+void drbd_resync_state_sent(struct drbd_peer_device *pd, enum drbd_repl repl)
 {
 	struct drbd_states *st = &pd->dev->res->st;
 	struct drbd_resync *r = &pd->resync;
@@ -682,34 +681,6 @@ static void drbd_resync_state_sent(struct drbd_peer_device *pd,
 	mutex_unlock(&pd->state_mutex);
 	if (withheld)
 		drbd_send_current_state(pd);
-}
-
-/* All packets announcing the change @snap have been sent. */
-void drbd_resync_change_sent(struct drbd_resource *res,
-			     const struct drbd_state_vector *snap)
-{
-	struct drbd_connection *conn;
-	struct drbd_peer_device *pd;
-	unsigned int c, d;
-
-	for (c = 0; c < snap->nconn; c++) {
-		conn = drbd_connection_find(res, snap->conn[c].node_id);
-		if (!conn)
-			continue;
-		for (d = 0; d < snap->ndev; d++) {
-			const struct drbd_state_pd *sp =
-				drbd_state_pd(snap, d, c);
-
-			if (sp->old.repl == sp->new.repl)
-				continue;
-			pd = drbd_peer_device_find(conn, snap->dev[d].volume);
-			if (!pd)
-				continue;
-			drbd_resync_state_sent(pd, sp->new.repl);
-			drbd_peer_device_put(pd);
-		}
-		drbd_connection_put(conn);
-	}
 }
 
 /* Both disks are UpToDate and Established: deal with leftover bits. */

@@ -44,10 +44,8 @@ void drbd_resync_exit(struct drbd_peer_device *pd);
 void drbd_resync_down(struct drbd_connection *conn);
 void drbd_resync_effect(struct drbd_states *st, const struct drbd_effect *e);
 void drbd_resync_effect_deferred(struct drbd_peer_device *pd,
-				 const struct drbd_state_vector *snap,
 				 const struct drbd_effect *e);
-void drbd_resync_change_sent(struct drbd_resource *res,
-			     const struct drbd_state_vector *snap);
+void drbd_resync_state_sent(struct drbd_peer_device *pd, enum drbd_repl repl);
 void drbd_prepare_got_stable(struct drbd_peer_device *pd);
 void drbd_resync_both_up_to_date(struct drbd_device *dev, int node, bool anew);
 void drbd_resync_identify_target(struct drbd_peer_device *pd);

@@ -1063,7 +1063,6 @@ void drbd_report_bits_cleared(struct drbd_peer_device *pd)
 	scoped_guard(spinlock_irq, &pd->dev->res->st.lock) {
 		if (!pd->told.bits || drbd_conn_is_84(pd->conn) ||
 		    drbd_resync_repl(pd) != DRBD_R_ESTABLISHED ||
-		    !(pd->told.flags & DRBD_UUID_FLAG_STABLE) ||
 		    pd->dev->res->st.s.old.role == DRBD_ROLE_PRIMARY ||
 		    drbd_volume_out_of_sync(pd->dev, pd->conn->node_id))
 			return;

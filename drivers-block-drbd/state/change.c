@@ -9,9 +9,9 @@
  *
  * If the snapshot cannot be allocated, the change goes to &drbd_states.spare,
  * and later changes are merged into it until the worker picks it up. Their
- * effects are still recorded change by change, but they run with the merged
- * snapshot, so the log, netlink events and peers miss the intermediate states.
- * If the list fills up, only the last of several equal effects is kept.
+ * effects are still recorded change by change, and do not use the snapshot, so
+ * only the log and netlink events miss the intermediate states. If the list
+ * fills up, only the last of several equal effects is kept.
  */
 
 #include <linux/slab.h>
@@ -427,22 +427,6 @@ static bool effect_repeats(const struct drbd_effects *list, unsigned int i)
 	return false;
 }
 
-/*
- * Merged changes all send the final state. Keep only the last P_STATE, so that
- * it does not precede the UUIDs it depends on.
- */
-static void effects_drop_early_states(struct drbd_effects *list)
-{
-	unsigned int i, n = 0;
-
-	for (i = 0; i < list->n; i++) {
-		if (list->e[i].kind != DRBD_DO_SEND_STATE ||
-		    !effect_repeats(list, i))
-			list->e[n++] = list->e[i];
-	}
-	list->n = n;
-}
-
 /* Changes keep being merged into a queued spare until it is replaced. */
 static void drbd_state_replace_spare(struct drbd_state_work *used)
 {
@@ -477,7 +461,6 @@ static void drbd_state_change_work(struct kthread_work *work)
 	/* Only the spare comes with a list of effects. */
 	if (list->e) {
 		drbd_state_replace_spare(after);
-		effects_drop_early_states(list);
 	} else {
 		list->max = DRBD_EFFECTS_MAX(snap->ndev, snap->nconn);
 		list->e = kvmalloc_objs(*list->e, list->max,
@@ -487,7 +470,7 @@ static void drbd_state_change_work(struct kthread_work *work)
 	if (st->ops->begin_later)
 		st->ops->begin_later(st, snap, after->flags, after->cause);
 	for (i = 0; i < list->n; i++)
-		st->ops->later(st, snap, &list->e[i]);
+		st->ops->later(st, &list->e[i]);
 	drbd_state_work_free(after);
 	drbd_states_work_done(st);
 }
@@ -681,6 +664,13 @@ enum drbd_rv drbd_change_end(struct drbd_change *chg)
 	if (rv != DRBD_SS_SUCCESS) {
 		drbd_change_cancel(chg);
 		return rv;
+	}
+	for (i = 0; i < st->s.nconn; i++) {
+		struct drbd_state_conn *conn = &st->s.conn[i];
+		enum drbd_node_role role = conn->new.peer_role;
+
+		if (role != conn->old.peer_role && role != DRBD_ROLE_UNKNOWN)
+			conn->new.may_be_primary = role == DRBD_ROLE_PRIMARY;
 	}
 	st->now.n = 0;
 	drbd_state_immediate_effects(&st->s, chg->flags, &st->now);

@@ -40,10 +40,10 @@ struct drbd_state_work;
  *   metadata code read it.
  *   Also called after an object was added or removed.
  * @now: run an effect that must be atomic with the change, before the commit
- * @later: run a deferred effect; @snap has the state before and after the
- *   change, or all changes that were merged for lack of memory
+ * @later: run a deferred effect
  * @begin_later: optional; called before the first @later of a change with its
- *   DRBD_CHG_* flags and &drbd_change.cause
+ *   DRBD_CHG_* flags and &drbd_change.cause. @snap has the state before and
+ *   after the change, or all changes that were merged for lack of memory.
  *
  * @begin_later and @later run in the state worker and may sleep. The others run
  * under the state lock and must not sleep or allocate.
@@ -57,9 +57,7 @@ struct drbd_states_ops {
 	void (*begin_later)(struct drbd_states *st,
 			    const struct drbd_state_vector *snap,
 			    unsigned int flags, const char *cause);
-	void (*later)(struct drbd_states *st,
-		      const struct drbd_state_vector *snap,
-		      const struct drbd_effect *effect);
+	void (*later)(struct drbd_states *st, const struct drbd_effect *effect);
 };
 
 /* The state of a resource */

@@ -114,6 +114,10 @@ static enum drbd_disk negotiated_disk(const struct rule_ctx *at)
 	bool no_result = false, no_result_incon = false;
 	const struct drbd_state_pd *pd;
 
+	unexposed = at->s->new.role == DRBD_ROLE_PRIMARY &&
+		    at->dev->exposed_uuid &&
+		    !drbd_uuid_equal(at->dev->current_uuid,
+				     at->dev->exposed_uuid);
 	drbd_state_for_each_pd(at->s, at->d, pd) {
 		if (!peer_negotiates(pd))
 			continue;
@@ -129,17 +133,13 @@ static enum drbd_disk negotiated_disk(const struct rule_ctx *at)
 		if (pd->new.neg == DRBD_R_WF_BITMAP_S &&
 		    pd->new.disk == DRBD_D_UP_TO_DATE)
 			source = true;
-		if (pd->new.disk == DRBD_D_UP_TO_DATE)
-			up_to_date = true;
+		up_to_date |= pd->new.disk == DRBD_D_UP_TO_DATE &&
+			      !(unexposed && pd->lags);
 	}
 	if (no_result || (no_result_incon && !target))
 		return DRBD_D_DETACHING;
 	if (target)
 		return DRBD_D_INCONSISTENT;
-	unexposed = at->s->new.role == DRBD_ROLE_PRIMARY &&
-		    at->dev->exposed_uuid &&
-		    !drbd_uuid_equal(at->dev->current_uuid,
-				     at->dev->exposed_uuid);
 	/*
 	 * We began a generation during the attach, so it has no writes yet. A
 	 * source must stay UpToDate, as its target is about to be Inconsistent.

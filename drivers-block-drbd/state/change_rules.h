@@ -158,9 +158,13 @@ enum drbd_effect_kind {
 	 * its slot unless that may mark writes; see after_clear_bitmap()
 	 */
 	DRBD_DO_CLEAR_BITMAP,
-	DRBD_DO_SEND_UUIDS,	/* arg may be DRBD_EFFECT_GOT_STABLE */
+	/*
+	 * arg may be DRBD_EFFECT_GOT_STABLE; detail: if the device was stable
+	 * before, the mask of the nodes that were its sync sources
+	 */
+	DRBD_DO_SEND_UUIDS,
 	DRBD_DO_SEND_SIZES,
-	DRBD_DO_SEND_STATE,
+	DRBD_DO_SEND_STATE,	/* detail: the new state word, as for DRBD 9 */
 	/* P_STATE of the resource (8.4 peers: of each volume) */
 	DRBD_DO_SEND_ROLE,
 	DRBD_DO_SEND_BITMAP,
@@ -205,19 +209,21 @@ enum drbd_effect_kind {
 	DRBD_DO_EXPIRE_TWOPC,
 	/*
 	 * all packets about the change are sent, so those of a resync that it
-	 * starts can no longer overtake them
+	 * starts can no longer overtake them; detail: the new replication state
 	 */
 	DRBD_DO_COMPLETE,
 };
 
 /*
- * @volume may be DRBD_NO_VOLUME and @node_id DRBD_NO_NODE. @arg is 0 unless
- * enum drbd_effect_kind says otherwise.
+ * @volume may be DRBD_NO_VOLUME and @node_id DRBD_NO_NODE. @arg and @detail are
+ * 0 unless enum drbd_effect_kind says otherwise. @detail is what a deferred
+ * effect must know of its change. Effects that differ only in it are equal.
  */
 struct drbd_effect {
 	enum drbd_effect_kind kind;
 	int volume;
 	int node_id;
+	u32 detail;
 	u64 arg;
 };
 

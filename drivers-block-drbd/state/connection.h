@@ -421,7 +421,7 @@ struct drbd_resync {
  * @link: negotiated protocol parameters.
  *   Version and features are set before the peer is authenticated.
  * @ping_work: sends P_PING
- * @pong_work: sends P_PING_ACK
+ * @ping_ack_work: sends P_PING_ACK
  * @probe_work: pings the peer unless it replies to a PREPARE first
  * @pings_wanted: number of the last request for a ping
  * @pings_sent: @pings_wanted when the last P_PING was sent
@@ -471,7 +471,7 @@ struct drbd_connection {
 	struct completion receiver_done;
 	struct drbd_wire_link link;
 	struct work_struct ping_work;
-	struct work_struct pong_work;
+	struct work_struct ping_ack_work;
 	struct delayed_work probe_work;
 	atomic_t pings_wanted;
 	unsigned int pings_sent;

@@ -156,6 +156,7 @@ struct drbd_read_counters {
  *   Also those for which a &struct drbd_recheck has found a difference.
  * @relays: consecutive resyncs as target that added to @synced; limited, or a
  *   ring of nodes would pass on the same writes forever [S]
+ * @sources: peers whose resync to us finished since we were last UpToDate [S]
  * @left_out: in-sync peers that a P_PEER_ACK omitted since the last new current
  *   UUID [S]
  * @forgotten: nodes whose slot was released; their disk may have been replaced,
@@ -270,6 +271,7 @@ struct drbd_device {
 	u64 write_failed;
 	u64 synced;
 	unsigned int relays;
+	u64 sources;
 	u64 left_out;
 	u64 forgotten;
 	u64 doubted;

@@ -735,10 +735,8 @@ void drbd_state_immediate_effects(struct drbd_state_vector *s,
  * Deferred effects of a state change
  *
  * Most effects may sleep: sending packets, writing metadata, calling helpers.
- * They are derived from a snapshot of the old and new state rather than from
- * the state at the time the worker runs, so that rapid changes lose nothing.
- * The worker checks the current state before it starts anything that needs a
- * connection or a disk.
+ * They are derived change by change, so rapid changes lose nothing. The worker
+ * checks the current state before anything that needs a connection or a disk.
  *
  * Order matters. UUIDs are sent before the state that relies on them, or a
  * diskless peer would distrust it. A bitmap slot is cleared before anything is
@@ -757,17 +755,27 @@ struct after_ctx {
 	unsigned int flags;
 };
 
-static void after_add_arg(const struct after_ctx *at,
-			  enum drbd_effect_kind kind, u64 arg)
+static void after_add_detail(const struct after_ctx *at,
+			     enum drbd_effect_kind kind, u64 arg, u32 detail)
 {
 	effect_append(at->list, kind,
 		      at->dev ? at->dev->volume : DRBD_NO_VOLUME,
 		      at->conn ? at->conn->node_id : DRBD_NO_NODE, arg);
+	at->list->e[at->list->n - 1].detail = detail;
 }
 
 static void after_add(const struct after_ctx *at, enum drbd_effect_kind kind)
 {
-	after_add_arg(at, kind, 0);
+	after_add_detail(at, kind, 0, 0);
+}
+
+static void after_add_state(const struct after_ctx *at)
+{
+	struct drbd_wire_state state;
+
+	drbd_state_to_wire(at->s, at->d, at->c, DRBD_NEW, &state);
+	after_add_detail(at, DRBD_DO_SEND_STATE, 0,
+			 drbd_wire_state_encode(&state, DRBD_PROTO_9_MAX));
 }
 
 static bool repl_enters(const struct after_ctx *at, enum drbd_repl repl)
@@ -907,7 +915,7 @@ static void after_attach_or_bitmap_exchange(const struct after_ctx *at)
 	if (tell_84 || (at->pd->old.disk != DRBD_D_NEGOTIATING &&
 			at->pd->new.disk == DRBD_D_NEGOTIATING)) {
 		after_add(at, DRBD_DO_SEND_UUIDS);
-		after_add(at, DRBD_DO_SEND_STATE);
+		after_add_state(at);
 	}
 	if (repl_enters(at, DRBD_R_WF_BITMAP_S))
 		after_add(at, DRBD_DO_SEND_BITMAP);
@@ -915,7 +923,7 @@ static void after_attach_or_bitmap_exchange(const struct after_ctx *at)
 	    peer_established(at->pd)) {
 		after_add(at, DRBD_DO_SEND_SIZES);
 		after_add(at, DRBD_DO_SEND_UUIDS);
-		after_add(at, DRBD_DO_SEND_STATE);
+		after_add_state(at);
 	}
 }
 
@@ -1020,7 +1028,7 @@ static void after_send_state(const struct after_ctx *at)
 {
 	if (peer_established(at->pd) && !state_sent_by_disk_step(at) &&
 	    must_send_state(at))
-		after_add(at, DRBD_DO_SEND_STATE);
+		after_add_state(at);
 }
 
 /*
@@ -1088,22 +1096,27 @@ static bool peer_was_current_primary(const struct after_ctx *at)
 /* A node that has become stable prompts its peers to compare UUIDs again. */
 static void after_got_stable(const struct after_ctx *at)
 {
+	bool was_stable = drbd_state_device_stable(at->s, at->d, DRBD_OLD);
 	const struct drbd_state_pd *pd;
-	bool target_no_more = false;
+	u32 sources = 0, remain = 0;
+	unsigned int c;
 
 	if (!peer_established(at->pd) || peer_was_current_primary(at) ||
 	    peer_was_sync_source(at) || at->dev->new.disk < DRBD_D_OUTDATED ||
 	    !drbd_state_device_stable(at->s, at->d, DRBD_NEW))
 		return;
-	drbd_state_for_each_pd(at->s, at->d, pd) {
-		if (drbd_repl_is_target(pd->old.repl) &&
-		    !drbd_repl_is_target(pd->new.repl))
-			target_no_more = true;
+	for (c = 0; c < at->s->nconn; c++) {
+		pd = drbd_state_pd(at->s, at->d, c);
+		if (drbd_repl_is_target(pd->old.repl))
+			sources |= drbd_node_mask(at->s->conn[c].node_id);
+		if (drbd_repl_is_target(pd->new.repl))
+			remain |= drbd_node_mask(at->s->conn[c].node_id);
 	}
-	if (drbd_state_device_stable(at->s, at->d, DRBD_OLD) && !target_no_more)
+	if (was_stable && !(sources & ~remain))
 		return;
-	after_add_arg(at, DRBD_DO_SEND_UUIDS,
-		      comparison_is_futile(at) ? 0 : DRBD_EFFECT_GOT_STABLE);
+	after_add_detail(at, DRBD_DO_SEND_UUIDS,
+			 comparison_is_futile(at) ? 0 : DRBD_EFFECT_GOT_STABLE,
+			 was_stable ? sources : 0);
 }
 
 static void after_resync_start_or_end(const struct after_ctx *at)
@@ -1154,7 +1167,7 @@ static void after_broadcast_state(const struct after_ctx *top)
 	for (at.c = 0; at.c < at.s->nconn; at.c++) {
 		at.conn = &at.s->conn[at.c];
 		if (peer_established(drbd_state_pd(at.s, at.d, at.c)))
-			after_add(&at, DRBD_DO_SEND_STATE);
+			after_add_state(&at);
 	}
 }
 
@@ -1190,8 +1203,8 @@ static void after_diskless(const struct after_ctx *at)
 		after_broadcast_state(at);
 	if (at->dev->new.try_resync_from != DRBD_NO_NODE &&
 	    at->dev->old.try_resync_from != at->dev->new.try_resync_from)
-		after_add_arg(at, DRBD_DO_RESYNC_COMPARE,
-			      at->dev->new.try_resync_from);
+		after_add_detail(at, DRBD_DO_RESYNC_COMPARE,
+				 at->dev->new.try_resync_from, 0);
 }
 
 /*
@@ -1422,7 +1435,6 @@ static void after_schedule_twopc(const struct after_ctx *at)
 		alone = alone && s->conn[c].new.cstate < DRBD_C_CONNECTING;
 	if (alone)
 		after_add(at, DRBD_DO_EXPIRE_TWOPC);
-	after_add(at, DRBD_DO_COMPLETE);
 }
 
 typedef void (*step_fn)(const struct after_ctx *at);
@@ -1478,4 +1490,11 @@ void drbd_state_deferred_effects(const struct drbd_state_vector *s,
 	for (i = 0; i < ARRAY_SIZE(conn_steps); i++)
 		after_steps_per_peer(&at, &conn_steps[i], 1);
 	after_schedule_twopc(&at);
+	for (i = 0; i < s->ndev * s->nconn; i++) {
+		at.dev = &s->dev[i / s->nconn];
+		at.conn = &s->conn[i % s->nconn];
+		if (s->pd[i].old.repl != s->pd[i].new.repl)
+			after_add_detail(&at, DRBD_DO_COMPLETE, 0,
+					 s->pd[i].new.repl);
+	}
 }

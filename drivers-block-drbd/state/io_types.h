@@ -30,6 +30,7 @@ struct drbd_dagtag {
 struct drbd_epoch {
 	u32 nr;
 	u32 writes;
+	u64 bytes;	/* total size of @writes */
 };
 
 /* The newest write whose P_PEER_ACK is held back */

@@ -69,6 +69,8 @@ struct drbd_cluster {
 	u64 reached;
 	/* the last Primaries that a commit has named; under the state lock */
 	u64 last_primaries;
+	/* a commit has named two Primaries since one named none; likewise */
+	bool dual;
 	/*
 	 * peers for which drbd_fence_apply_exit_code() has accepted a result
 	 * since they were last lost; under the state lock
@@ -78,9 +80,9 @@ struct drbd_cluster {
 	 * mask of nodes that were lost or fenced, if no commit has reached them
 	 * and no other node has come or gone since; under the state lock
 	 */
-	u64 still_away;
+	u64 known_lost;
 	/*
-	 * store the disks as Outdated, see drbd_outdate_ahead(); changed under
+	 * store the disks as Outdated, see drbd_outdate_early(); changed under
 	 * both @mutex and the state lock
 	 */
 	bool leaving;

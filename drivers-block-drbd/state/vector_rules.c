@@ -265,16 +265,21 @@ bool drbd_state_peer_is_primary(const struct drbd_state_vector *s)
 /*
  * Is a lost Primary reconnecting as a Secondary, with no other one still away?
  * Its fence-peer helper may have outdated our disks. keep_disk_fenced() need no
- * longer enforce that, so they may ask the other peers for a resync.
+ * longer enforce that, so they may ask the other peers for a resync. Any other
+ * peer may have fenced us too, for a promotion or before our restart. That ends
+ * once all peers are connected, and none is Primary.
  */
 bool drbd_state_fencer_returns(const struct drbd_state_vector *s)
 {
-	bool returns = false;
+	bool returns = false, fencing = false, all = true;
 	unsigned int c;
 
 	for (c = 0; c < s->nconn; c++) {
 		const struct drbd_state_conn *conn = &s->conn[c];
 
+		fencing |= conn->fencing != DRBD_FENCING_DONT_CARE;
+		all &= conn->new.cstate == DRBD_C_CONNECTED &&
+		       conn->new.peer_role == DRBD_ROLE_SECONDARY;
 		if (!conn->old.was_primary ||
 		    conn->fencing != DRBD_FENCING_RESOURCE_AND_STONITH)
 			continue;
@@ -283,7 +288,7 @@ bool drbd_state_fencer_returns(const struct drbd_state_vector *s)
 			return false;
 		returns = true;
 	}
-	return returns;
+	return returns || (fencing && all);
 }
 
 /*

@@ -76,6 +76,11 @@ struct drbd_conn_vals {
 	bool lost_primary_notice;
 	/* the peer was lost as Primary and has not reconnected since */
 	bool was_primary;
+	/*
+	 * the peer was Primary when last seen, or has sent the PREPARE of a
+	 * promotion since, whose COMMIT we may have missed
+	 */
+	bool may_be_primary;
 };
 
 /* State of a device */
@@ -233,8 +238,8 @@ struct drbd_state_pd {
 	bool predecessor_armed;
 	/*
 	 * the exposed UUID is not among the current, bitmap and history UUIDs
-	 * that the peer last reported, and writes may have completed under it;
-	 * the caller recomputes this for each change
+	 * that the peer last reported, and writes may have completed under it
+	 * or another disk has it; the caller recomputes this for each change
 	 */
 	bool lags;
 	/* the peer has the exposed data generation or a descendant of it */

@@ -223,6 +223,9 @@ static void request_apply(struct disk_request *rq)
 	bool fails = request_fails(rq, is_metadata(rq) ? FAIL_META : write ? FAIL_WRITE : FAIL_READ);
 
 	request_say(rq, !write ? "read" : bio_op(bio) == REQ_OP_WRITE ? "write" : "zero");
+	/* A resync that never ends is found by its packets; see chunk_inspect(). */
+	if (!fails && !is_metadata(rq))
+		sim_note_progress();
 	if (write) {
 		request_write(rq, fails);
 	} else if (!fails) {

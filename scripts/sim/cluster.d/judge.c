@@ -170,10 +170,24 @@ static bool majority_of_disks(u32 nodes)
 	return balance > 0;
 }
 
+/* Unlike uuids_of(), this is no point of preemption. */
+static u64 current_uuid_of(const struct node *n, int vol)
+{
+	const struct drbd_device *dev = sim_minor_disk(minor_of(n->life, vol))->private_data;
+
+	return dev->uuids.current_uuid;
+}
+
+/*
+ * A disk is held to the data of a current peer while the two take each other for UpToDate. But it has only caught up once it is in
+ * the generation of that peer. If they part before that, it is still behind.
+ */
 static void track_who_is_behind(int vol)
 {
 	u32 current_disks = 0;
 
+	for_each_member(n)
+		n->vol[vol].behind |= n->vol[vol].catching_up;
 	for_each_member(n) {
 		if (!n->vol[vol].behind || !good(n, vol))
 			continue;
@@ -181,8 +195,13 @@ static void track_who_is_behind(int vol)
 			struct node *m = world.node[peer];
 
 			/* Across a cut, they only see each other as they were before. */
-			if (!m->vol[vol].behind && good_disks_of(m, vol) & ID(n) && good_disks_of(n, vol) & ID(m) && !net_is_cut(n, m))
-				n->vol[vol].behind = false;
+			if (m->vol[vol].behind || !(good_disks_of(m, vol) & ID(n)) || !(good_disks_of(n, vol) & ID(m)) || net_is_cut(n, m))
+				continue;
+			n->vol[vol].behind = false;
+			n->vol[vol].catching_up = m->vol[vol].catching_up ||
+						  !drbd_uuid_equal(current_uuid_of(n, vol), current_uuid_of(m, vol));
+			if (!n->vol[vol].catching_up)
+				break;
 		}
 	}
 	for_each_member(p) {
@@ -235,6 +254,17 @@ static bool never_arrived(const struct io *w)
 	return false;
 }
 
+/* With protocol A, the last UpToDate disks of a diskless Primary may fail before they have stored a write. */
+static bool failed_before_stored(const struct io *w)
+{
+	if (PROTOCOL != DRBD_PROTOCOL_A || !w->life->node->diskless || !w->expected || w->expected & ~w->failing)
+		return false;
+	for_each_id(id, w->expected)
+		if (world.node[id]->view.vol[w->vol].disk > DRBD_D_FAILED || has(world.node[id], w))
+			return false;
+	return true;
+}
+
 static void find_excuses(bool power_failure)
 {
 	for_each_io(w) {
@@ -245,6 +275,10 @@ static void find_excuses(bool power_failure)
 		if (PROTOCOL != DRBD_PROTOCOL_C && never_arrived(w)) {
 			excuse(w, "the protocol is not C, and a peer did not get it");
 			diverged[w->vol] = true;
+			continue;
+		}
+		if (failed_before_stored(w)) {
+			excuse(w, "the protocol is A, and the last disk of a diskless Primary failed before it stored it");
 			continue;
 		}
 		for_each_id(id, w->dropped)
@@ -335,14 +369,6 @@ static void check_tracked(const struct io *w)
 		if (drbd_uuid_equal(ids->current_uuid, uuid) || drbd_uuid_in_history(ids->history, uuid))
 			expect_on(n, w, false, "write not tracked", "in its generation");
 	}
-}
-
-/* Unlike uuids_of(), this is no point of preemption. */
-static u64 current_uuid_of(const struct node *n, int vol)
-{
-	const struct drbd_device *dev = sim_minor_disk(minor_of(n->life, vol))->private_data;
-
-	return dev->uuids.current_uuid;
 }
 
 static void track_last_good(struct node *n, int vol)
@@ -626,7 +652,8 @@ bool judge_failed_last(const struct node *n)
 void judge_force(struct node *n)
 {
 	for_each_volume(v)
-		n->vol[v].behind &= n->view.vol[v].disk == DRBD_D_UP_TO_DATE;
+		if (n->view.vol[v].disk != DRBD_D_UP_TO_DATE)
+			n->vol[v].behind = n->vol[v].catching_up = false;
 }
 
 /* ---- requests ---- */
@@ -751,6 +778,9 @@ static void check_write(struct io *w)
 			w->expected |= 1U << peer;
 		else if (world.res_opts.quorum && !world.node[peer]->diskless)
 			in_minority[w->vol] |= !majority_of_disks(good_disks_of(n, w->vol));
+	for_each_id(id, w->expected)
+		if (world.node[id]->vol[w->vol].faulty)
+			w->failing |= 1U << id;
 	if (world.res_opts.quorum && !n->diskless && n->view.vol[w->vol].disk != DRBD_D_UP_TO_DATE)
 		in_minority[w->vol] |= !majority_of_disks(good_disks_of(n, w->vol));
 	for_each_id(id, promised_disks(w))
@@ -835,6 +865,16 @@ void judge_disk_write(struct node *n, int vol, u32 stamp)
 	}
 }
 
+/*
+ * With protocols A and B, the peers may still be storing writes that have completed. Without a resync, nothing else writes to their
+ * disks, and each write gets a second at most.
+ */
+void judge_wait_for_backlog(void)
+{
+	for (u32 left = PROTOCOL == DRBD_PROTOCOL_C ? 0 : n_ios; left && sim_now() < world.progress + SEC; left--)
+		sim_sleep(SEC);
+}
+
 /* A write of a diskless Primary failed there, and two of the disks that it went to are not peers of each other. */
 static bool never_compared(int vol, u64 sector)
 {
@@ -849,10 +889,39 @@ static bool never_compared(int vol, u64 sector)
 }
 
 /*
- * All nodes are connected and UpToDate, and no request is pending. If @patient, returns false instead of failing when only a
- * grown area differs, which may be waiting for a recheck; all completed writes have to be there at once.
+ * "Equal replicas": marked blocks are rechecked, and resynced if they differ. Is that still getting anywhere? Between two resyncs,
+ * the marked blocks may be sent twice, as a pass can be set back. Any more is a loop, and so is more than one resync in each direction
+ * of each link. The judge looks every two seconds, which is also the delay before a pass.
  */
-bool judge_at_rest(bool patient)
+static bool repair_goes_on(struct repair *r)
+{
+	u64 marked = marked_sectors();
+	unsigned long changes = 0;
+	int directions = 0;
+
+	for_each_member(n) {
+		changes += n->view.changes;
+		for_each_id(peer, n->diskless ? 0 : n->peers)
+			directions += world.node[peer]->diskless ? 0 : world.volumes;
+	}
+	if (changes != r->changes) {
+		r->resyncs += !!r->changes;
+		r->idle = 0;
+		r->traffic_limit = world.traffic + 2 * marked * SECTOR_SIZE;
+	} else if (world.traffic == r->traffic || world.traffic > r->traffic_limit) {
+		r->idle++;
+	}
+	r->changes = changes;
+	r->traffic = world.traffic;
+	say(1, "judge: the disks differ; %llu sectors are marked after %d resyncs", marked, r->resyncs);
+	return marked && r->idle < 5 && r->resyncs <= directions;
+}
+
+/*
+ * All nodes are connected and UpToDate, and no request is pending. With @repair, returns false instead of failing if the disks
+ * differ while that goes on; all completed writes have to be there at once.
+ */
+bool judge_at_rest(struct repair *repair)
 {
 	bool equal = true;
 
@@ -873,7 +942,7 @@ bool judge_at_rest(bool patient)
 			do
 				at = disk_first_difference(first->vol[v].data, n->vol[v].data, at + 1, sectors);
 			while (at < sectors && never_compared(v, at));
-			if (at < sectors && patient && at >= world.sectors[v] - world.grown[v])
+			if (at < sectors && repair && (!equal || repair_goes_on(repair)))
 				equal = false;
 			else if (at < sectors)
 				failure("UpToDate disks differ", "at rest, sector %llu of volume %d has %s on n%d, but %s on n%d",

@@ -88,6 +88,7 @@ static void pipe_push(struct pipe *p, struct chunk *c)
 		p->last_due = max(p->last_due, sim_now() + draw_delay(world.net_latency));
 	c->due = p->last_due;
 	p->queued += c->len;
+	world.traffic += p->stream == DRBD_DATA_STREAM ? c->len : 0;
 	p->ended |= !c->len;
 	list_add_tail(&c->list, &p->flying);
 	pipe_arm(p);

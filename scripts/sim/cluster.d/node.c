@@ -184,6 +184,19 @@ bool node_out_of_sync(struct node *n, int vol, int peer, u64 *sectors)
 	return *sectors;
 }
 
+/* On all nodes, for all peers with a disk */
+u64 marked_sectors(void)
+{
+	u64 sectors, sum = 0;
+
+	for_each_member(n)
+		for_each_id(peer, n->diskless || !n->life || !n->life->res ? 0 : n->peers)
+			for_each_volume(v)
+				if (!world.node[peer]->diskless && node_out_of_sync(n, v, peer, &sectors))
+					sum += sectors;
+	return sum;
+}
+
 /* Sectors, from all peers */
 u64 node_received(struct node *n, int vol)
 {
@@ -236,6 +249,10 @@ void nodes_print(void)
 
 static void state_changed(struct drbd_resource *res, const struct drbd_state_vector *snap)
 {
+	struct life *life = life_by_name(res->name);
+
+	if (life && life->res == res && ++life->events > res->st.changes)
+		failure("state event before its change", "%s reports a state that it does not have yet", life->name);
 	judge_observe();
 	driver_events->state_change(res, snap);
 }
@@ -346,6 +363,7 @@ static bool take_down(struct life *life)
 	if (!succeeded(rv) && rv != NO_SUCH_OBJECT)
 		return false;
 	life->res = NULL;
+	life->events = 0;
 	for_each_volume(v)
 		life->node->vol[v].lost_track |= !life->dead;
 	if (res)

@@ -277,18 +277,6 @@ static const char *why_not_at_rest(void)
 	return NULL;
 }
 
-static u64 marked_sectors(void)
-{
-	u64 sectors, sum = 0;
-
-	for_each_member(n)
-		for_each_id(peer, n->diskless || !n->life || !n->life->res ? 0 : n->peers)
-			for_each_volume(v)
-				if (!world.node[peer]->diskless && node_out_of_sync(n, v, peer, &sectors))
-					sum += sectors;
-	return sum;
-}
-
 /* A resync that finds the data equal clears bits without writing anything. */
 static void note_cleared_bits(void)
 {
@@ -766,7 +754,6 @@ static void do_grow(struct step *s)
 	if (total > 48 << 10)
 		return;
 	world.sectors[s->vol] += s->number[0] / 4 * 8;
-	world.grown[s->vol] += s->number[0] / 4 * 8;
 	for_each_member(n)
 		if (!n->diskless)
 			disk_grow(n, s->vol);
@@ -1289,6 +1276,7 @@ static bool come_to_rest(bool keep_primary, const char *when)
 		for_each_member(n)
 			changes += n->view.changes;
 		sim_sleep(2 * SEC);
+		judge_wait_for_backlog();
 		why = why_not_at_rest();
 		for_each_member(n)
 			changes -= n->view.changes;
@@ -1307,7 +1295,7 @@ static bool come_to_rest(bool keep_primary, const char *when)
 		return come_to_rest(false, "after primary --force");
 	}
 	/* Wrong data is the worse fault. */
-	for (int tries = 0; (!why || !why_not_in_sync()) && !judge_at_rest(!why && tries < 5); tries++) {
+	for (struct repair repair = {}; (!why || !why_not_in_sync()) && !judge_at_rest(why ? NULL : &repair);) {
 		sim_sleep(2 * SEC);
 		why = wait_for(why_not_at_rest, 60 * SEC);
 	}

@@ -72,6 +72,7 @@ struct replica {
 	bool lowered;			/* has gone from UpToDate to Outdated or Inconsistent */
 	bool up_to_date, consistent, primary;	/* when the judge last looked */
 	bool behind;			/* a Primary has written without it */
+	bool catching_up;		/* only its link to a current disk of another generation keeps it from being @behind */
 	bool verify_found;		/* something, by a read error; the bits are for the operator */
 	bool lost_track;		/* since @last_good, the resource was restarted, or a disk was replaced or forgotten */
 	u32 blank;			/* peers that have been connected with new metadata ever since @last_good */
@@ -106,6 +107,7 @@ struct life {
 	bool configured;
 	bool fencing;			/* its fence-peer handler is at work */
 	struct drbd_resource *res;
+	unsigned long events;		/* state events of @res; each follows at least one change */
 	wait_queue_head_t net_wait[DRBD_NODES];
 	struct endpoint *endpoint[DRBD_NODES];
 	struct mutex open_lock;
@@ -136,6 +138,7 @@ struct io {
 	const char *excuse;		/* why this write may be lost */
 	u32 offered;			/* nodes with a good disk when it was submitted */
 	u32 expected;			/* nodes that it was replicated to */
+	u32 failing;			/* those of @expected whose disk had a fault when it completed */
 	u32 dropped;			/* nodes that lost it with their cache */
 	u32 ordered;			/* nodes on which it is known to be stable */
 	struct completion done;
@@ -151,7 +154,6 @@ struct world {
 	u32 nodes;
 	int volumes, slots;
 	u64 sectors[VOLUMES];
-	u64 grown[VOLUMES];	/* so many of them were added after the start */
 	struct list_head lives;
 	struct drbd_res_opts res_opts;
 	struct drbd_disk_conf disk_conf;
@@ -164,6 +166,7 @@ struct world {
 	int nomem;			/* allocations of 100 that fail */
 	u64 nomem_until;
 	u64 progress;			/* time of the last write to a data area, or of cleared bits */
+	u64 traffic;			/* bytes that were sent on data streams */
 	bool split_brain;		/* one was reported */
 	const char *ruined;		/* why nothing is promised any more */
 	u64 *count;
@@ -242,6 +245,7 @@ int node_attach(struct life *life, int vol);
 u64 node_received(struct node *n, int vol);
 bool node_has_verify_alg(struct node *n);
 bool node_out_of_sync(struct node *n, int vol, int peer, u64 *sectors);
+u64 marked_sectors(void);
 int node_helper(char **argv, char **envp);
 void nodes_print(void);
 
@@ -288,6 +292,13 @@ bool app_close(struct life *life, u64 patience);
 void app_read_back(struct life *life, unsigned int writes);
 
 /* judge.c */
+/* How far the rechecks and their resyncs had got when the judge last looked */
+struct repair {
+	unsigned long changes;		/* of the states of all nodes */
+	u64 traffic, traffic_limit;
+	int resyncs, idle;		/* looks that found new states, and those since then that found no progress */
+};
+
 u64 moment(void);
 void judge_observe(void);
 void judge_submit(struct io *io);
@@ -305,6 +316,7 @@ bool judge_must_demote(const struct node *n);
 bool judge_failed_last(const struct node *n);
 void judge_force(struct node *n);
 bool judge_needs_force(void);
-bool judge_at_rest(bool patient);
+void judge_wait_for_backlog(void);
+bool judge_at_rest(struct repair *repair);
 
 #endif

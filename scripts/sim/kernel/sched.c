@@ -10,7 +10,7 @@
 #define STACK_SIZE		SZ_256K
 #define MAX_THREADS		(SIM_STACKS_SIZE / STACK_SIZE)
 #define MAX_STALL_SHIFT		21
-/* Preemption points without a moment of rest that count as a livelock */
+/* Preemption points without a moment of rest, or progress, that count as a livelock */
 #define LIVELOCK_POINTS		20000000
 
 /* A binary heap, earliest first; an event's slot is its index, from 1. */
@@ -199,6 +199,11 @@ static int wake_task(struct task_struct *task, unsigned int state)
 		make_runnable(task);
 	}
 	return 1;
+}
+
+void sim_note_progress(void)
+{
+	points_since_rest = 0;
 }
 
 /* Nothing can run: wake the observer, or go on to the next point in time. */

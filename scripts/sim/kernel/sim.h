@@ -104,6 +104,8 @@ void sim_sleep(u64 ns);
 bool sim_run_until(bool (*done)(void *arg), void *arg, u64 timeout_ns);
 /* Sleep until nothing else can run at the present time. */
 void sim_run_until_idle(void);
+/* The threads have done useful work, so they are in no livelock even if they never all rest at once. */
+void sim_note_progress(void);
 
 /*
  * A callback in (soft) interrupt context: it must not sleep, but may take

@@ -1,0 +1,324 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* Ways back to UpToDate that no handshake provides */
+
+#include "../io/io.h"
+#include "../meta/meta.h"
+#include "../meta/uuid_rules.h"
+#include "../net/net.h"
+#include "../resync/exchange_rules.h"
+#include "../resync/resync.h"
+#include "../state/log.h"
+#include "../state/vector_rules.h"
+#include "cluster.h"
+#include "handshake_rules.h"
+
+/*
+ * Recovery when no disk is UpToDate
+ *
+ * A disk is outdated as soon as other nodes may go on without it. They may fail
+ * before they do, or have had no data on this volume. Once all other disks are
+ * present and none has had newer data, the disk cannot have missed a write.
+ *
+ * The metadata alone does not prove that, because the newer disk may have been
+ * replaced, invalidated or forgotten. So this node must have been running, and
+ * tracking its peers' disks, ever since its own was at least Consistent.
+ */
+
+/*
+ * Does the peer show that newer data exists, or may have existed? It does if we
+ * are its sync target, if its metadata was recreated since our disk was good,
+ * or if its UUID is newer. A disk of our last good generation that is not
+ * UpToDate does not, even as our sync source.
+ */
+static bool drbd_peer_may_be_newer(struct drbd_device *dev, int node,
+				   const struct drbd_pd_vals *sp)
+{
+	struct drbd_peer_device *pd = drbd_device_peer(dev, node);
+
+	if (sp->repl == DRBD_R_OFF || sp->disk < DRBD_D_INCONSISTENT)
+		return false;
+	if (!pd || !pd->uuids_valid)
+		return true;
+	if (sp->disk < DRBD_D_UP_TO_DATE &&
+	    drbd_uuid_equal(pd->uuids.current_uuid, dev->last_good))
+		return false;
+	return drbd_repl_disk_limits(sp->repl)->disk_max < DRBD_D_UP_TO_DATE ||
+	       (drbd_uuid_unset(pd->uuids.current_uuid) &&
+		!(dev->blank & drbd_node_mask(node))) ||
+	       drbd_uuid_is_behind(&dev->uuids, pd->uuids.current_uuid);
+}
+
+static bool drbd_peer_is_blank(struct drbd_device *dev, int node,
+			       const struct drbd_pd_vals *sp)
+{
+	struct drbd_peer_device *pd = drbd_device_peer(dev, node);
+
+	return sp->repl != DRBD_R_OFF && sp->disk == DRBD_D_INCONSISTENT &&
+	       pd && drbd_uuid_unset(pd->uuids.current_uuid);
+}
+
+/* Track in @dev->rivals which nodes have a disk that could get newer data. */
+static void drbd_update_rivals(struct drbd_device *dev, unsigned int d)
+{
+	struct drbd_states *st = &dev->res->st;
+	const struct drbd_state_dev *sd = &st->s.dev[d];
+	bool good = sd->old.disk >= DRBD_D_CONSISTENT;
+	int node;
+
+	dev->last_good = good ? 0 : dev->last_good ?: dev->uuids.current_uuid;
+	if (good)
+		dev->rivals = drbd_node_mask(st->s.node_id);
+	for (node = 0; dev->rivals && node < DRBD_NODES; node++) {
+		const struct drbd_state_pd *sp =
+			drbd_states_pd(st, node, dev->volume);
+
+		if (sp ? sp->bitmap :
+			 st->s.old.members & drbd_node_mask(node) ||
+			 sd->slot_flags[node] &
+			 (DRBD_MDF_HAVE_BITMAP | DRBD_MDF_NODE_EXISTS))
+			dev->rivals |= drbd_node_mask(node);
+		if (!sp || !drbd_peer_is_blank(dev, node, &sp->old))
+			dev->blank &= ~drbd_node_mask(node);
+		else if (good)
+			dev->blank |= drbd_node_mask(node);
+		if (!good && sp && drbd_peer_may_be_newer(dev, node, &sp->old))
+			dev->rivals = 0;
+	}
+}
+
+/*
+ * May the Outdated disk become UpToDate? It takes an empty transaction to show
+ * that the peers are still there, and that no Primary is out of reach.
+ */
+bool drbd_disk_is_newest(struct drbd_device *dev)
+{
+	struct drbd_states *st = &dev->res->st;
+	const struct drbd_uuids *ids = &dev->uuids;
+	int node;
+
+	lockdep_assert_held(&st->lock);
+
+	if (!dev->rivals || dev->outdated ||
+	    drbd_req_disk(dev) != DRBD_D_OUTDATED ||
+	    !drbd_uuid_equal(ids->current_uuid, dev->last_good) ||
+	    (st->s.old.role == DRBD_ROLE_PRIMARY &&
+	     !drbd_uuid_equal(ids->current_uuid, ids->exposed)))
+		return false;
+	for (node = 0; node < DRBD_NODES; node++) {
+		const struct drbd_state_pd *sp =
+			drbd_states_pd(st, node, dev->volume);
+
+		if (node == ids->self || !(dev->rivals & drbd_node_mask(node)))
+			continue;
+		if (!sp || sp->old.repl == DRBD_R_OFF ||
+		    sp->old.repl == DRBD_R_WF_BITMAP_T ||
+		    sp->old.disk < DRBD_D_INCONSISTENT ||
+		    sp->old.disk > DRBD_D_OUTDATED ||
+		    drbd_peer_may_be_newer(dev, node, &sp->old))
+			return false;
+	}
+	return true;
+}
+
+static noinline_for_stack bool drbd_recovery_due(struct drbd_device *dev)
+{
+	struct drbd_uuid_env env;
+
+	if (dev->res->st.s.weak || !drbd_disk_is_newest(dev))
+		return false;
+	drbd_volume_uuid_env(dev, &env);
+	return drbd_uuid_may_upgrade_disk(&dev->uuids, &env);
+}
+
+/*
+ * Requesting a resync that neither side started
+ *
+ * A resync normally starts in the handshake, or when a node reports that it has
+ * become stable. A node can miss both: its source had no good data at the time,
+ * or the two compared UUIDs at different moments and one now waits for the
+ * other. So a node that stays without good data while a peer has it requests a
+ * resync.
+ */
+
+/*
+ * Pick the peer to ask, if any. @remind is set if we already wait for its
+ * bitmap: connected nodes compare at different times, so it may know of no
+ * resync.
+ */
+static noinline_for_stack struct drbd_peer_device *
+drbd_resync_request_pick_source(struct drbd_device *dev, bool *remind)
+{
+	struct drbd_states *st = &dev->res->st;
+	const struct drbd_state_pd *sp;
+	struct drbd_peer_device *pd;
+	struct drbd_uuid_env env;
+	u64 two_primaries = 0;
+	bool served;
+	int node;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	drbd_volume_uuid_env(dev, &env);
+	/* An 8.4 peer, which is the only one, goes by disk states alone. */
+	if (st->s.nconn == 1 && drbd_state_conn_is_84(&st->s.conn[0]) &&
+	    (env.disk != DRBD_D_INCONSISTENT ||
+	     env.peer[st->s.conn[0].node_id].repl != DRBD_R_ESTABLISHED))
+		return NULL;
+	for (node = 0; node < DRBD_NODES; node++) {
+		pd = drbd_device_peer(dev, node);
+		*remind = pd && env.peer[node].repl == DRBD_R_WF_BITMAP_T &&
+			  !READ_ONCE(pd->resync.rx_open) && !pd->resync.rx_done;
+		if (*remind)
+			return pd;
+		if (pd && pd->conn->conf.two_primaries)
+			two_primaries |= drbd_node_mask(node);
+	}
+	/* We are or reach one of two Primaries, but miss the other's writes. */
+	if (st->s.weak &&
+	    (env.role == DRBD_ROLE_PRIMARY || drbd_uuid_authoritative(&env)))
+		return NULL;
+	node = drbd_uuid_pick_source(&dev->uuids, &env, two_primaries);
+	sp = drbd_states_pd(st, node, dev->volume);
+	if (!sp || sp->old.reconcile_running)
+		return NULL;
+	/*
+	 * Within one generation, the peer may be the one that lacks the last
+	 * writes of a lost Primary, and a resync would undo "outdate". But a
+	 * Primary with an unusable disk already serves the data of that peer,
+	 * which may not have lost the other Primary and sends no dagtag then.
+	 */
+	served = env.role == DRBD_ROLE_PRIMARY && env.disk <= DRBD_D_OUTDATED;
+	if (((sp->old.reconcile_owed && !served) ||
+	     (dev->outdated && env.disk == DRBD_D_OUTDATED)) &&
+	    !drbd_uuid_is_behind(&dev->uuids,
+				 env.peer[node].uuids->current_uuid))
+		return NULL;
+	return drbd_device_peer(dev, node);
+}
+
+/*
+ * Schedule a resync request if needed, after a state or UUID change. With
+ * on-io-error pass_on, resyncs fail for as long as the disk does, so the delay
+ * doubles after every fourth request, up to about an hour.
+ */
+void drbd_resync_request_schedule(struct drbd_device *dev)
+{
+	struct drbd_states *st = &dev->res->st;
+	int d = drbd_states_dev(st, dev->volume);
+	unsigned int ms = DRBD_RESYNC_REQUEST_MS << min(dev->asked / 4, 12);
+	bool remind;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	/* The caller may hold a reference to a deleted device. */
+	if (d < 0 || xa_load(&dev->res->devices, dev->volume) != dev)
+		return;
+	drbd_update_rivals(dev, d);
+	if (st->s.dev[d].old.disk == DRBD_D_UP_TO_DATE) {
+		if (dev->asked)
+			cancel_delayed_work(&dev->ask_work);
+		dev->asked = 0;
+		dev->outdated = false;
+		return;
+	}
+	if (st->s.dev[d].old.disk >= DRBD_D_INCONSISTENT &&
+	    !delayed_work_pending(&dev->ask_work) &&
+	    (drbd_resync_request_pick_source(dev, &remind) ||
+	     drbd_recovery_due(dev)))
+		queue_delayed_work(drbd_wait_wq, &dev->ask_work,
+				   msecs_to_jiffies(ms));
+}
+
+/* drbd_resync_request_schedule() for callers that don't hold the state lock. */
+void drbd_resync_request_recheck(struct drbd_device *dev)
+{
+	spin_lock_irq(&dev->res->st.lock);
+	drbd_resync_request_schedule(dev);
+	spin_unlock_irq(&dev->res->st.lock);
+}
+
+static struct drbd_peer_device *
+drbd_resync_request_get_source(struct drbd_device *dev, bool *remind)
+{
+	struct drbd_peer_device *pd;
+
+	guard(spinlock_irq)(&dev->res->st.lock);
+	if (drbd_recovery_due(dev)) {
+		dev->asked++;
+		drbd_cluster_queue_empty_twopc(dev->res);
+	}
+	pd = drbd_resync_request_pick_source(dev, remind);
+	if (!pd || !kref_get_unless_zero(&pd->refs))
+		return NULL;
+	dev->asked++;
+	/*
+	 * Claim newer data, to get a resync despite equal UUIDs. The disk
+	 * states then decide its direction.
+	 * In protocol 118 they do not, and this disk would become the source.
+	 */
+	if (pd->conn->link.version >= 119)
+		dev->settled |= drbd_node_mask(pd->conn->node_id);
+	return pd;
+}
+
+/*
+ * With equal UUIDs, protocol 118 only resyncs an Inconsistent disk. Without
+ * bits, the comparison makes the disk UpToDate instead, unless it has the flag
+ * of a crashed Primary. Returns false if the change is refused; the Outdated
+ * disk might then be chosen as the source.
+ */
+static bool drbd_resync_request_invalidate(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	const struct drbd_state_pd *sp;
+	struct drbd_change chg;
+
+	drbd_change_begin(&chg, &dev->res->st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "resync-request";
+	sp = drbd_pd_state(pd);
+	if (sp && sp->old.repl == DRBD_R_ESTABLISHED &&
+	    sp->old.disk == DRBD_D_UP_TO_DATE &&
+	    (sp->oos_bits || pd->uuids.dirty_bits ||
+	     drbd_req_state(dev)->old.crashed_primary) &&
+	    drbd_req_disk(dev) == DRBD_D_OUTDATED &&
+	    drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.current_uuid))
+		drbd_req_state(dev)->new.disk = DRBD_D_INCONSISTENT;
+	if (drbd_change_end(&chg) < DRBD_SS_SUCCESS)
+		return false;
+	drbd_md_sync(dev);
+	drbd_send_current_state(pd);
+	return true;
+}
+
+void drbd_resync_request_work(struct work_struct *work)
+{
+	struct drbd_device *dev = container_of(to_delayed_work(work),
+					       struct drbd_device, ask_work);
+	struct drbd_peer_device *pd = NULL;
+	bool remind;
+
+	drbd_resync_differing_peers(dev);
+	if (!drbd_uuids_frozen(dev))
+		pd = drbd_resync_request_get_source(dev, &remind);
+	if (pd && !(remind && drbd_bitmap_give_up(pd))) {
+		drbd_info(pd, "asking for a resync\n");
+		if (drbd_conn_is_84(pd->conn)) {
+			drbd_84_request_resync(pd);
+		} else if (pd->conn->link.version >= 119 || remind ||
+			   drbd_resync_request_invalidate(pd)) {
+			/* The peer decides by the disk state that it knows. */
+			if (READ_ONCE(pd->told_disk) == DRBD_D_UP_TO_DATE)
+				drbd_send_current_state(pd);
+			drbd_send_uuids(pd, DRBD_UUID_FLAG_RESYNC |
+					    DRBD_UUID_FLAG_DISKLESS_PRIMARY);
+			if (!remind)
+				drbd_compare_now(pd,
+						 DRBD_COMPARE_DISKLESS_PRIMARY);
+		}
+	}
+	if (pd) {
+		drbd_uuid_mark_settled(pd, false);
+		drbd_peer_device_put(pd);
+	}
+	drbd_resync_request_recheck(dev);
+}

@@ -1,0 +1,521 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* How a two-phase commit reads and changes the state of this node */
+
+#include <linux/bitfield.h>
+
+#include "../meta/meta.h"
+#include "../net/net.h"
+#include "../resync/exchange_rules.h"
+#include "../resync/resync.h"
+#include "../state/flag_rules.h"
+#include "../state/log.h"
+#include "../state/vector_rules.h"
+#include "cluster.h"
+#include "twopc_rules.h"
+
+/*
+ * Has a diskless peer exposed newer data than the local disk has?
+ * With @sure, only if &drbd_peer_device.ahead_of is our current generation.
+ */
+static bool drbd_device_behind_diskless_peer(struct drbd_device *dev, bool sure)
+{
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_connection *conn;
+	unsigned long node;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	xa_for_each(&dev->res->connections, node, conn) {
+		struct drbd_peer_device *pd =
+			xa_load(&conn->peer_devices, dev->volume);
+		int c = drbd_states_conn(st, node);
+
+		if (pd && c >= 0 &&
+		    st->s.conn[c].old.cstate >= DRBD_C_CONNECTING &&
+		    pd->uuids_valid && pd->state.disk == DRBD_D_DISKLESS &&
+		    (!sure ||
+		     drbd_uuid_equal(pd->ahead_of, dev->uuids.current_uuid)) &&
+		    drbd_uuid_is_behind(&dev->uuids, pd->uuids.current_uuid))
+			return true;
+	}
+	return false;
+}
+
+static bool drbd_twopc_has_data(struct drbd_resource *res, unsigned int d)
+{
+	const struct drbd_state_dev *sd = &res->st.s.dev[d];
+	struct drbd_device *dev = xa_load(&res->devices, sd->volume);
+
+	return drbd_state_has_good_data(&res->st.s, d, DRBD_OLD) &&
+	       (sd->old.disk != DRBD_D_UP_TO_DATE || !dev ||
+		!drbd_device_behind_diskless_peer(dev, false));
+}
+
+void drbd_twopc_fill_env(struct drbd_resource *res, struct drbd_twopc_env *env)
+{
+	const struct drbd_state_vector *s = &res->st.s;
+	struct drbd_peer_device *pd;
+	unsigned long volume;
+	unsigned int c, d;
+
+	*env = (struct drbd_twopc_env) {
+		.members = s->old.members,
+		.primary = s->old.role == DRBD_ROLE_PRIMARY,
+		.quorate = drbd_state_all_quorate(s, DRBD_OLD),
+		.empty_pending = res->cluster.empty_due ||
+				 res->cluster.empty_running,
+		.effects_pending = atomic_read(&res->st.backlog),
+		.known_volume = true,
+		.no_volumes = !s->ndev,
+		.twopc_timeout = res->opts.twopc_timeout,
+		.retry_timeout = res->opts.twopc_retry_timeout,
+		.auto_promote_timeout = res->opts.auto_promote_timeout,
+	};
+	for (d = 0; d < s->ndev; d++) {
+		env->data_access |= drbd_twopc_has_data(res, d);
+		env->have_disk |= s->dev[d].old.disk > DRBD_D_DISKLESS;
+		env->good_disks += s->dev[d].old.disk == DRBD_D_UP_TO_DATE;
+		env->reader |= s->dev[d].open && !s->dev[d].writable &&
+			       !s->old.fail_io;
+	}
+	for (c = 0; c < s->nconn; c++) {
+		const struct drbd_state_conn *sc = &s->conn[c];
+		u64 node = drbd_node_mask(sc->node_id);
+		struct drbd_connection *conn =
+			xa_load(&res->connections, sc->node_id);
+		bool quorate = s->ndev > 0;
+
+		env->configured |= node;
+		for (d = 0; d < s->ndev; d++) {
+			if (drbd_state_pd(s, d, c)->bitmap)
+				env->diskful |= node;
+			else
+				env->diskless |= node;
+			env->good_disks += drbd_state_pd(s, d, c)->old.disk ==
+					   DRBD_D_UP_TO_DATE;
+		}
+		if (!conn)
+			continue;
+		env->ping_timeout =
+			max(env->ping_timeout, conn->conf.ping_timeo);
+		if (sc->two_primaries)
+			env->two_primaries |= node;
+		xa_for_each(&conn->peer_devices, volume, pd) {
+			if (sc->old.cstate >= DRBD_C_CONNECTING &&
+			    pd->hs_state && pd->state.disk == DRBD_D_UP_TO_DATE)
+				env->up_to_date |= node;
+		}
+		if (sc->old.cstate == DRBD_C_CONNECTING)
+			env->connecting |= node;
+		if (sc->old.cstate != DRBD_C_CONNECTED)
+			continue;
+		env->connected |= node;
+		if (sc->protocol < DRBD_PROTO_9_MIN)
+			env->peers_84 |= node;
+		if (sc->old.peer_role == DRBD_ROLE_PRIMARY)
+			env->primary_peers |= node;
+		for (d = 0; d < s->ndev && quorate; d++) {
+			pd = xa_load(&conn->peer_devices, s->dev[d].volume);
+			quorate = pd && pd->quorate;
+		}
+		env->peer_quorate |= quorate;
+	}
+}
+
+/* Translate a peer's request into our new state. */
+enum drbd_rv drbd_twopc_propose_remote(struct drbd_states *st,
+				       const struct drbd_twopc_msg *msg)
+{
+	struct drbd_wire_change change = {
+		.mask = msg->mask,
+		.val = msg->value,
+	};
+	int c = drbd_states_conn(st, msg->initiator);
+	bool disconnect = drbd_twopc_is_disconnect(msg);
+	bool all = msg->volume == DRBD_NO_VOLUME;
+	enum drbd_rv rv;
+	unsigned int conn, d;
+
+	if (c < 0)
+		return DRBD_SS_NEED_CONNECTION;
+	rv = drbd_wire_change_from_peer(&change, st->s.conn[c].protocol);
+	if (rv != DRBD_SS_SUCCESS)
+		return rv;
+	conn = FIELD_GET(DRBD_STATE_CONN, change.val);
+	for (d = 0; d < st->s.ndev; d++) {
+		struct drbd_state_pd *pd = drbd_state_pd(&st->s, d, c);
+		struct drbd_state_dev *dev = &st->s.dev[d];
+
+		if (!all && msg->volume != dev->volume)
+			continue;
+		/* Don't outdate a disk that is already in a worse state. */
+		if (change.mask & DRBD_STATE_DISK &&
+		    !(disconnect && dev->old.disk < DRBD_D_OUTDATED))
+			dev->new.disk = FIELD_GET(DRBD_STATE_DISK, change.val);
+		if (change.mask & DRBD_STATE_PDSK &&
+		    !(disconnect && pd->old.disk < DRBD_D_OUTDATED))
+			pd->new.disk = FIELD_GET(DRBD_STATE_PDSK, change.val);
+		if (change.mask & DRBD_STATE_CONN &&
+		    (conn > DRBD_R_OFF || (!all && conn == DRBD_R_OFF)))
+			pd->new.repl = conn;
+	}
+	/* An 8.4 peer asks to be promoted for each volume. */
+	if (change.mask & DRBD_STATE_PEER &&
+	    (all || drbd_state_conn_is_84(&st->s.conn[c])))
+		st->s.conn[c].new.peer_role =
+			FIELD_GET(DRBD_STATE_PEER, change.val);
+	/* Set it in the old state, which outlasts the check of a PREPARE. */
+	if (st->s.conn[c].new.peer_role == DRBD_ROLE_PRIMARY)
+		st->s.conn[c].old.may_be_primary = true;
+	if (all && change.mask & DRBD_STATE_CONN && conn <= DRBD_C_CONNECTED)
+		drbd_state_set_cstate(&st->s, c, conn);
+	return rv;
+}
+
+static bool twopc_is_repeated_connect(struct drbd_resource *res,
+				      const struct drbd_twopc_msg *msg)
+{
+	struct drbd_connection *conn;
+
+	guard(rcu)();
+	conn = xa_load(&res->connections, msg->initiator);
+	return conn && drbd_twopc_is_connect(msg) &&
+	       drbd_handshake_log_suppressed(conn);
+}
+
+/*
+ * After the loss of a Primary, our disk is Consistent until an empty
+ * transaction has ended, but the initiator may still take it for UpToDate: our
+ * vote can overtake the P_STATE. If it has no good disk itself, it would become
+ * Primary and write to ours, which would not adopt its new current UUID.
+ */
+static bool twopc_promotion_too_early(struct drbd_resource *res,
+				      const struct drbd_twopc_msg *msg)
+{
+	const struct drbd_state_vector *s = &res->st.s;
+	int c = drbd_states_conn(&res->st, msg->initiator);
+	unsigned int d;
+
+	if (!res->try_up_to_date ||
+	    drbd_twopc_role_value(msg) != DRBD_ROLE_PRIMARY)
+		return false;
+	for (d = 0; d < s->ndev; d++) {
+		if (s->dev[d].old.disk == DRBD_D_CONSISTENT &&
+		    drbd_state_pd(s, d, c)->new.disk < DRBD_D_CONSISTENT)
+			return true;
+	}
+	return false;
+}
+
+enum drbd_rv drbd_twopc_check_remote(struct drbd_resource *res,
+				     const struct drbd_twopc_msg *msg)
+{
+	static DEFINE_RATELIMIT_STATE(declined, DEFAULT_RATELIMIT_INTERVAL,
+				      DEFAULT_RATELIMIT_BURST);
+	struct drbd_change chg;
+	enum drbd_rv rv;
+
+	drbd_change_begin(&chg, &res->st, DRBD_CHG_PREPARE);
+	chg.cause = "remote";
+	rv = drbd_twopc_propose_remote(&res->st, msg);
+	if (rv == DRBD_SS_SUCCESS)
+		rv = drbd_change_check(&chg);
+	if (rv == DRBD_SS_SUCCESS && twopc_promotion_too_early(res, msg))
+		rv = DRBD_SS_IN_TRANSIENT_STATE;
+	if (rv < DRBD_SS_SUCCESS && !twopc_is_repeated_connect(res, msg) &&
+	    __ratelimit(&declined))
+		drbd_log_change_failed(&chg, rv, DRBD_NO_NODE);
+	drbd_change_cancel(&chg);
+	return rv == DRBD_SS_NOTHING_TO_DO ? DRBD_SS_SUCCESS : rv;
+}
+
+/* Empty transaction: we are Primary, or no Primary is out of reach. */
+void drbd_confirm_consistent_disks(struct drbd_resource *res)
+{
+	struct drbd_states *st = &res->st;
+	unsigned int d;
+
+	if (drbd_state_hold_active(&st->s))
+		return;
+	for (d = 0; d < st->s.ndev; d++) {
+		struct drbd_device *dev =
+			xa_load(&res->devices, st->s.dev[d].volume);
+
+		/* A Primary may have written to its peers only. */
+		if (st->s.old.role == DRBD_ROLE_PRIMARY &&
+		    !drbd_uuid_equal(st->s.dev[d].current_uuid,
+				     st->s.dev[d].exposed_uuid))
+			continue;
+		/* A diskless peer has seen later writes of a lost Primary. */
+		if (st->s.dev[d].new.disk == DRBD_D_CONSISTENT && dev &&
+		    drbd_device_behind_diskless_peer(dev, true))
+			continue;
+		if ((st->s.dev[d].new.disk == DRBD_D_CONSISTENT ||
+		     (dev && drbd_disk_is_newest(dev))) &&
+		    !drbd_state_foreign_primary(&st->s, d))
+			st->s.dev[d].new.disk = DRBD_D_UP_TO_DATE;
+	}
+}
+
+static void drbd_twopc_outdate_peer(struct drbd_resource *res, int peer)
+{
+	struct drbd_states *st = &res->st;
+	int c = drbd_states_conn(st, peer);
+	unsigned int d;
+
+	for (d = 0; d < st->s.ndev; d++) {
+		struct drbd_device *dev =
+			xa_load(&res->devices, st->s.dev[d].volume);
+
+		if (c >= 0) {
+			struct drbd_state_pd *pd = drbd_state_pd(&st->s, d, c);
+
+			pd->new.disk = min(pd->new.disk, DRBD_D_OUTDATED);
+		} else if (dev) {
+			st->s.dev[d].slot_flags[peer] |= DRBD_MDF_PEER_OUTDATED;
+			dev->md_dirty = true;
+		}
+	}
+}
+
+/* The nodes in @far learn of our promotion indirectly, and outdate. */
+static void drbd_outdate_indirect_peers(struct drbd_states *st, u64 far)
+{
+	unsigned int c, d;
+
+	for (c = 0; c < st->s.nconn; c++) {
+		if (!(far & drbd_node_mask(st->s.conn[c].node_id)))
+			continue;
+		for (d = 0; d < st->s.ndev; d++) {
+			struct drbd_state_pd *pd = drbd_state_pd(&st->s, d, c);
+
+			if (pd->bitmap && pd->new.repl < DRBD_R_ESTABLISHED &&
+			    pd->new.disk == DRBD_D_UNKNOWN)
+				pd->new.disk = DRBD_D_OUTDATED;
+		}
+	}
+}
+
+/* Without volumes, the target of a connect tells its role only in its vote. */
+static void drbd_twopc_set_peer_role(struct drbd_states *st, int peer,
+				     u64 primary_nodes)
+{
+	int c = drbd_states_conn(st, peer);
+	bool primary = primary_nodes & drbd_node_mask(peer);
+
+	if (c >= 0)
+		st->s.conn[c].new.peer_role = primary ? DRBD_ROLE_PRIMARY :
+							DRBD_ROLE_SECONDARY;
+}
+
+static void drbd_twopc_propose(struct drbd_resource *res,
+			       const struct drbd_twopc_msg *msg,
+			       const struct drbd_twopc_apply *apply)
+{
+	struct drbd_cluster *cl = &res->cluster;
+	struct drbd_states *st = &res->st;
+	struct drbd_device *dev;
+	unsigned long volume;
+
+	if (drbd_twopc_is_connect(msg) ||
+	    apply->primary_nodes & ~drbd_node_mask(res->node_id)) {
+		xa_for_each(&res->devices, volume, dev)
+			drbd_exposed_mark_shared(&dev->exposed);
+	}
+	/* Of two other nodes, one may resync the other and fail to tell us. */
+	if (drbd_twopc_is_connect(msg) && st->s.old.role != DRBD_ROLE_PRIMARY &&
+	    !apply->initiator && msg->target != res->node_id)
+		xa_for_each(&res->devices, volume, dev)
+			dev->uuids.attached = dev->uuids.current_uuid;
+	if (apply->initiator) {
+		if (drbd_twopc_is_connect(msg))
+			drbd_twopc_set_peer_role(st, msg->target,
+						 apply->primary_nodes);
+		if (cl->own->modify)
+			cl->own->modify(res, cl->own, true);
+		if (apply->far_nodes)
+			drbd_outdate_indirect_peers(st, apply->far_nodes);
+	} else if (apply->scope != DRBD_TWOPC_NOT_LOCAL) {
+		struct drbd_connection *conn =
+			xa_load(&res->connections, msg->initiator);
+
+		drbd_twopc_propose_remote(st, msg);
+		/* A forced promotion: the peer's data is now authoritative. */
+		if (conn && drbd_twopc_role_value(msg) == DRBD_ROLE_PRIMARY &&
+		    msg->mask & DRBD_STATE_DISK)
+			drbd_handshake_arm_compare(conn);
+		if (conn && drbd_twopc_is_connect(msg))
+			drbd_connect_commit(conn);
+	}
+	st->s.new.members = apply->members;
+	cl->reached = apply->members & ~apply->departed;
+	cl->known_lost &= drbd_twopc_is_connect(msg) ? 0 : ~cl->reached;
+	cl->last_primaries = apply->primary_nodes ?: cl->last_primaries;
+	if (hweight64(apply->primary_nodes) != 1)
+		cl->dual = apply->primary_nodes;
+	if (apply->peer_outdated)
+		drbd_twopc_outdate_peer(res, msg->initiator);
+	st->s.weak = apply->outdate || (st->s.weak && apply->far_primary);
+	if (apply->outdate)
+		drbd_state_outdate_weak_disks(&st->s);
+	else if (apply->confirm)
+		drbd_confirm_consistent_disks(res);
+}
+
+/*
+ * A disconnect has split the cluster. If we have kept quorum, the nodes on the
+ * other side, @departed, cannot have it, and no longer count as members.
+ */
+static void drbd_twopc_drop_departed(struct drbd_states *st, u64 departed)
+{
+	struct drbd_change chg;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_HARD | DRBD_CHG_FORCE_RECALC);
+	if (!st->s.quorum_on || !drbd_state_all_quorate(&st->s, DRBD_OLD)) {
+		drbd_change_cancel(&chg);
+		return;
+	}
+	chg.cause = "members";
+	st->s.new.members &= ~departed;
+	drbd_change_end(&chg);
+}
+
+/*
+ * @msg may have changed the replication state of the peer @node, but not ours.
+ * The peer would wait for us forever; only a reconnect undoes that.
+ */
+void drbd_twopc_drop_peer(struct drbd_resource *res, int node,
+			  const struct drbd_twopc_msg *msg)
+{
+	struct drbd_connection *conn;
+
+	if (drbd_twopc_conn_value(msg) <= DRBD_R_ESTABLISHED)
+		return;
+	conn = drbd_connection_find(res, node);
+	if (!conn)
+		return;
+	drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+	drbd_connection_put(conn);
+}
+
+enum drbd_rv drbd_twopc_commit_local(struct drbd_resource *res,
+				     const struct drbd_twopc_msg *msg,
+				     const struct drbd_twopc_apply *apply)
+{
+	struct drbd_local_change *own = res->cluster.own;
+	unsigned int flags = DRBD_CHG_PREPARED, d;
+	bool recovers = false;
+	struct drbd_change chg;
+	enum drbd_rv rv;
+
+	if (apply->initiator)
+		flags = DRBD_CHG_OWN_TWOPC | own->flags;
+	if (drbd_twopc_is_connect(msg) &&
+	    (apply->initiator || apply->scope != DRBD_TWOPC_NOT_LOCAL))
+		drbd_handshake_prepare(res, apply->initiator ? msg->target :
+							       msg->initiator);
+	if (apply->recalc || drbd_twopc_is_empty(msg))
+		flags |= DRBD_CHG_FORCE_RECALC;
+	/*
+	 * Once we have agreed we cannot refuse: the others commit anyway. Nor
+	 * can the initiator of a connect, whose COMMIT has connected the peer.
+	 * An empty transaction only finds facts, such as the loss of quorum.
+	 */
+	if (!apply->initiator || drbd_twopc_is_connect(msg) ||
+	    drbd_twopc_is_empty(msg))
+		flags |= DRBD_CHG_HARD;
+	drbd_change_begin(&chg, &res->st, flags);
+	if (apply->initiator)
+		chg.cause = own->cause;
+	else if (drbd_twopc_is_connect(msg) && msg->target == res->node_id)
+		chg.cause = "connected";
+	else
+		chg.cause = "remote";
+	drbd_twopc_propose(res, msg, apply);
+	drbd_resync_refuse_older_source(&chg, msg->volume, apply->initiator ?
+					msg->target : msg->initiator);
+	for (d = 0; apply->confirm && d < res->st.s.ndev; d++)
+		recovers |= res->st.s.dev[d].old.disk == DRBD_D_OUTDATED &&
+			    res->st.s.dev[d].new.disk == DRBD_D_UP_TO_DATE;
+	/* On other nodes only the members change, which can affect quorum. */
+	if (drbd_twopc_is_disconnect(msg) &&
+	    res->st.s.new.members != res->st.s.old.members)
+		chg.flags |= DRBD_CHG_FORCE_RECALC;
+	drbd_handshake_note_attaches(res);
+	rv = drbd_change_end(&chg);
+	if (rv < DRBD_SS_SUCCESS)
+		drbd_err_ratelimited(res,
+				     "cannot apply a committed state change: %s%s%s\n",
+				     drbd_rv_text(rv),
+				     chg.why.text[0] ? ": " : "", chg.why.text);
+	if (rv >= DRBD_SS_SUCCESS)
+		drbd_handshake_applied(res);
+	if (rv < DRBD_SS_SUCCESS && apply->initiator)
+		drbd_twopc_drop_peer(res, msg->target, msg);
+	if (rv >= DRBD_SS_SUCCESS && apply->departed)
+		drbd_twopc_drop_departed(&res->st, apply->departed);
+	drbd_md_sync_all(res);
+	/* The peers may have applied a change that has failed here. */
+	/* Also report a recovered disk before COMMIT, or they recover too. */
+	if (recovers || rv < DRBD_SS_SUCCESS)
+		drbd_role_send_to_peers(res, false);
+	return rv == DRBD_SS_NOTHING_TO_DO ? DRBD_SS_SUCCESS : rv;
+}
+
+/* Express the proposed state as the mask and value of a PREPARE. */
+void drbd_twopc_fill_request(const struct drbd_states *st,
+			     const struct drbd_state_cw *cw,
+			     struct drbd_twopc_request *req)
+{
+	const struct drbd_state_vector *s = &st->s;
+	int c = drbd_states_conn(st, cw->target);
+	unsigned int conn = 0, d;
+
+	req->volume = cw->volume;
+	req->target = cw->target;
+	for (d = 0; d < s->ndev; d++) {
+		const struct drbd_state_dev *dev = &s->dev[d];
+		const struct drbd_state_pd *pd =
+			c >= 0 ? drbd_state_pd(s, d, c) : NULL;
+
+		if (cw->volume != DRBD_NO_VOLUME && cw->volume != dev->volume)
+			continue;
+		if (dev->old.disk != dev->new.disk &&
+		    cw->kind != DRBD_CW_DEMOTE) {
+			req->mask |= DRBD_STATE_DISK;
+			req->value |=
+				FIELD_PREP(DRBD_STATE_DISK, dev->new.disk);
+		}
+		if (pd && cw->kind == DRBD_CW_DISCONNECT &&
+		    pd->old.disk != pd->new.disk &&
+		    pd->new.disk == DRBD_D_OUTDATED) {
+			req->mask |= DRBD_STATE_PDSK;
+			req->value |=
+				FIELD_PREP(DRBD_STATE_PDSK, DRBD_D_OUTDATED);
+		}
+		if (pd && cw->volume != DRBD_NO_VOLUME)
+			conn = pd->new.repl;
+	}
+	switch (cw->kind) {
+	case DRBD_CW_PROMOTE:
+	case DRBD_CW_DEMOTE:
+		req->mask |= DRBD_STATE_ROLE;
+		req->value |= s->new.role;
+		break;
+	case DRBD_CW_CONNECT:
+		req->mask = DRBD_STATE_ROLE | DRBD_STATE_CONN;
+		req->value = s->new.role |
+			     FIELD_PREP(DRBD_STATE_CONN, DRBD_C_CONNECTED);
+		break;
+	case DRBD_CW_ATTACH:
+	case DRBD_CW_DETACH:
+		break;
+	case DRBD_CW_DISCONNECT:
+		conn = DRBD_C_DISCONNECTING;
+		fallthrough;
+	default:
+		req->mask |= DRBD_STATE_CONN;
+		req->value |= FIELD_PREP(DRBD_STATE_CONN, conn);
+		break;
+	}
+}

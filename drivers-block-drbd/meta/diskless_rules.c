@@ -1,0 +1,505 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Data generations of a diskless node
+ *
+ * A diskless Primary cannot store UUIDs, and what it remembers of absent peers
+ * is unreliable, since a third node may have resynced them. So it relies on the
+ * bitmap UUIDs of its UpToDate peers, and rotates the UUID when one of them
+ * believes that an unreachable node has the same data.
+ *
+ * It sends the new UUID and continues without waiting. A peer that is lost just
+ * then has either the new UUID and the first writes, or neither. The generation
+ * is therefore unconfirmed until each UpToDate peer with protocol C has acked a
+ * barrier in it; a UUID packet from the peer may precede the data. If I/O is
+ * suspended on quorum loss, its writes are not completed until then, so that
+ * they can be resent to a peer that only has a predecessor. Below, @io_error is
+ * true if I/O fails on quorum loss instead (on-no-quorum io-error).
+ *
+ * A generation without writes has no barrier, and can stay unconfirmed. If a
+ * peer with that UUID is lost, the next write still needs a rotation, or the
+ * peer could not tell that it missed the write.
+ */
+
+#include <linux/bitops.h>
+#include <linux/minmax.h>
+#include <linux/string.h>
+
+#include "uuid_rules.h"
+
+/*
+ * Does peer @p have no bitmap UUID for some disk, which thus has the exposed
+ * generation and may miss the next write? Like existing peers, also count
+ * connected UpToDate disks and, if @intentional, a @p that reports no node as
+ * left behind. No write depends on these two: a connected disk gets it, and
+ * losing one makes another rotation due. They are dropped once our last
+ * rotation has left nodes behind (@absent), so that an absence costs one UUID.
+ */
+static bool peer_sees_absent_in_sync(const struct drbd_uuids *ids,
+				     const struct drbd_uuid_env *env, int p,
+				     bool intentional, u64 absent)
+{
+	const u64 *bitmap = env->peer[p].uuids->bitmap;
+	bool none_behind = true;
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *peer = &env->peer[n];
+
+		if (n == p)
+			continue;
+		if (n != ids->self && peer->configured &&
+		    drbd_uuid_is_valid(bitmap[n]))
+			none_behind = false;
+		if (bitmap[n] || (n == ids->self && intentional) ||
+		    (peer->configured && peer->no_bitmap) ||
+		    (absent && drbd_uuid_connected(peer) &&
+		     peer->disk == DRBD_D_UP_TO_DATE))
+			continue;
+		return true;
+	}
+	return intentional && none_behind && !absent;
+}
+
+/*
+ * May an inaccessible disk have the exposed data? That includes the detached
+ * disk of a connected peer, which the other peers may not know of.
+ */
+static bool absent_disk_may_have_uuid(const struct drbd_uuid_peer *peer,
+				      u64 exposed)
+{
+	if (drbd_uuid_connected(peer))
+		return peer->disk < DRBD_D_NEGOTIATING && !peer->no_bitmap &&
+		       peer->uuids &&
+		       drbd_uuid_equal(peer->uuids->current_uuid, exposed);
+	if (peer->disk < DRBD_D_INCONSISTENT || peer->disk > DRBD_D_UNKNOWN)
+		return false;
+	/* Its UUIDs are forgotten soon after the connection is lost. */
+	if (!peer->uuids)
+		return true;
+	/* A sync target may have finished just before it was lost. */
+	if (peer->disk == DRBD_D_INCONSISTENT ||
+	    peer->uuids->flags & DRBD_UUID_FLAG_SYNC_TARGET)
+		return true;
+	return !peer->uuids->current_uuid ||
+	       drbd_uuid_equal(peer->uuids->current_uuid, exposed);
+}
+
+/*
+ * Must a diskless Primary perform a pending UUID rotation? Not for the peers
+ * that the last one left behind. The current UUID in @ids is that of its
+ * detached disk, if any. @intentional: this node is configured to have no disk.
+ */
+bool drbd_diskless_must_rotate(const struct drbd_uuids *ids,
+			       const struct drbd_uuid_env *env,
+			       const struct drbd_exposed_uuid *exposed,
+			       bool intentional)
+{
+	bool newest = drbd_uuid_equal(exposed->newest, ids->exposed);
+	u64 absent = newest ? exposed->absent : 0;
+	/* Our own detached disk has the exposed data. */
+	bool own = env->disk < DRBD_D_NEGOTIATING &&
+		   drbd_uuid_equal(ids->current_uuid, ids->exposed);
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *peer = &env->peer[n];
+
+		if (!peer->configured || absent & drbd_node_mask(n))
+			continue;
+		if (absent_disk_may_have_uuid(peer, ids->exposed))
+			return true;
+		/* It may have got the UUID from another Primary since. */
+		if (!newest && !peer->no_bitmap && !drbd_uuid_connected(peer) &&
+		    drbd_uuid_authoritative(env))
+			return true;
+		if (drbd_uuid_connected(peer) && peer->proto >= 110 &&
+		    peer->uuids && peer->disk == DRBD_D_UP_TO_DATE &&
+		    (own ||
+		     peer_sees_absent_in_sync(ids, env, n, intentional,
+					      absent)))
+			return true;
+	}
+	return false;
+}
+
+/*
+ * An Inconsistent peer gets the data through a resync, after which there may be
+ * no barrier left for it to ack.
+ */
+static void exposed_unmark_sync_targets(struct drbd_exposed_uuid *exposed,
+					const struct drbd_uuid_env *env)
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (drbd_uuid_connected(&env->peer[n]) &&
+		    env->peer[n].disk == DRBD_D_INCONSISTENT)
+			exposed->marks &= ~drbd_node_mask(n);
+	}
+}
+
+/*
+ * Start generation @uuid on a diskless Primary; @epoch is the one after the
+ * epoch just closed. Returns the mask of peers to send P_CURRENT_UUID to, and
+ * advances their views in @env.
+ */
+u64 drbd_diskless_rotate_uuid(struct drbd_uuids *ids, struct drbd_uuid_env *env,
+			      struct drbd_exposed_uuid *exposed, u64 uuid,
+			      u32 epoch)
+{
+	u64 mask = 0;
+	int n;
+
+	if (!exposed->unconfirmed) {
+		memset(exposed->predecessors, 0, sizeof(exposed->predecessors));
+		exposed->held = epoch;
+	}
+	memmove(&exposed->predecessors[1], &exposed->predecessors[0],
+		(DRBD_MAX_PREDECESSORS - 1) * sizeof(u64));
+	exposed->predecessors[0] = ids->exposed;
+	exposed->epoch = epoch;
+	if (!drbd_uuid_equal(exposed->unused, ids->exposed)) {
+		exposed->last_used = ids->exposed;
+		exposed->unacked = false;
+	}
+	drbd_uuid_set_exposed(ids, uuid, env->role);
+	exposed->unused = ids->exposed;
+	exposed->newest = ids->exposed;
+	exposed->absent = 0;
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (!drbd_uuid_connected(&env->peer[n])) {
+			/* Other members may resync a member's disk. */
+			if (env->peer[n].configured &&
+			    (env->peer[n].no_bitmap ||
+			     !(env->members & drbd_node_mask(n))))
+				exposed->absent |= drbd_node_mask(n);
+			continue;
+		}
+		mask |= drbd_node_mask(n);
+		/* Outdated and Consistent peers get it, but do not adopt it. */
+		if (env->peer[n].uuids &&
+		    env->peer[n].disk != DRBD_D_OUTDATED &&
+		    env->peer[n].disk != DRBD_D_CONSISTENT)
+			drbd_peer_uuids_advance(env->peer[n].uuids,
+						ids->exposed);
+	}
+	exposed->marks |= mask;
+	exposed_unmark_sync_targets(exposed, env);
+	exposed->unconfirmed = true;
+	return mask;
+}
+
+/*
+ * @peer acked @epoch. @all_durable: all writes of this generation that it has
+ * acked are on stable storage there.
+ */
+void drbd_diskless_barrier_ack(struct drbd_exposed_uuid *exposed, int peer,
+			       u32 epoch, bool all_durable)
+{
+	if (all_durable && (s32)(epoch - exposed->epoch) >= 0)
+		exposed->marks &= ~drbd_node_mask(peer);
+}
+
+/*
+ * Check after each barrier ack and state change; returns true if the generation
+ * was confirmed just now, so that held writes may complete. @protocol_c is the
+ * mask of peers whose acks imply durability. @real_quorum is the computed
+ * quorum, or true if I/O is not suspended on quorum loss.
+ */
+bool drbd_diskless_confirm(struct drbd_exposed_uuid *exposed,
+			   const struct drbd_uuid_env *env, u64 protocol_c,
+			   bool real_quorum)
+{
+	int n;
+
+	if (!exposed->unconfirmed)
+		return false;
+	exposed_unmark_sync_targets(exposed, env);
+	if (!real_quorum)
+		return false;
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (drbd_uuid_connected(&env->peer[n]) &&
+		    env->peer[n].disk == DRBD_D_UP_TO_DATE &&
+		    (protocol_c & exposed->marks & drbd_node_mask(n)))
+			return false;
+	}
+	exposed->unconfirmed = false;
+	return true;
+}
+
+/*
+ * May held writes of earlier generations complete? Check if
+ * drbd_diskless_confirm() returns false. @durable: no write since epoch
+ * @exposed->held still has to become durable on a peer.
+ *
+ * The application may not write again until they complete, so they cannot wait
+ * for the new generation to be confirmed. Afterwards, a peer that lacks them
+ * can no longer catch up through resent writes.
+ */
+bool drbd_diskless_release_held(struct drbd_exposed_uuid *exposed, bool durable,
+				bool real_quorum)
+{
+	if (!exposed->unconfirmed || exposed->held == exposed->epoch ||
+	    !durable || !real_quorum)
+		return false;
+	exposed->held = exposed->epoch;
+	exposed->released = exposed->predecessors[0];
+	memset(exposed->predecessors, 0, sizeof(exposed->predecessors));
+	return true;
+}
+
+/*
+ * Must a write of @epoch wait for confirmation? If so, the caller closes the
+ * epoch at once: its barrier brings the confirmation, and would otherwise wait
+ * for the completion.
+ */
+bool drbd_diskless_must_hold(const struct drbd_exposed_uuid *exposed,
+			     bool io_error, u32 epoch)
+{
+	return exposed->unconfirmed && !io_error &&
+	       (s32)(epoch - exposed->held) >= 0;
+}
+
+static bool exposed_is_predecessor(const struct drbd_exposed_uuid *exposed,
+				   u64 uuid)
+{
+	int i;
+
+	for (i = 0; i < DRBD_MAX_PREDECESSORS && exposed->predecessors[i];
+	     i++) {
+		if (drbd_uuid_equal(exposed->predecessors[i], uuid))
+			return true;
+	}
+	return false;
+}
+
+/*
+ * Mask of the peers whose data descends from that of @peer. After a node
+ * reverted to older data, two peers may each have the other's current UUID in
+ * their history; the one with the exposed UUID then counts as newer.
+ */
+u64 drbd_diskless_newer_peers(const struct drbd_uuids *ids,
+			      const struct drbd_uuid_env *env, int peer)
+{
+	const struct drbd_peer_uuids *view = env->peer[peer].uuids;
+	u64 mask = 0;
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_peer_uuids *other = env->peer[n].uuids;
+
+		if (!env->peer[n].configured || !other ||
+		    drbd_uuid_equal(other->current_uuid, view->current_uuid) ||
+		    !drbd_peer_has_uuid(other, view->current_uuid))
+			continue;
+		if (drbd_uuid_equal(other->current_uuid, ids->exposed) ||
+		    !drbd_peer_has_uuid(view, other->current_uuid))
+			mask |= drbd_node_mask(n);
+	}
+	return mask;
+}
+
+/*
+ * May the exposed generation be given up? Protocol A completes writes that no
+ * disk may ever get, nor their UUID. A Primary holds on to them, but afterwards
+ * that would only keep the node from connecting to any disk.
+ */
+static bool exposed_is_unused(const struct drbd_uuids *ids,
+			      const struct drbd_exposed_uuid *exposed,
+			      enum drbd_node_role role)
+{
+	return drbd_uuid_equal(exposed->unused, ids->exposed) &&
+	       (!exposed->unacked || role != DRBD_ROLE_PRIMARY);
+}
+
+/* This node's last UUID has no writes, and the peer continued without it. */
+static bool unused_uuid_superseded(const struct drbd_uuids *ids,
+				   const struct drbd_uuid_env *env,
+				   const struct drbd_peer_uuids *view,
+				   const struct drbd_exposed_uuid *exposed)
+{
+	return exposed_is_unused(ids, exposed, env->role) &&
+	       !drbd_uuid_data_accessible(env) &&
+	       !drbd_uuid_equal(view->current_uuid, exposed->last_used) &&
+	       !exposed_is_predecessor(exposed, view->current_uuid) &&
+	       drbd_peer_has_uuid(view, exposed->last_used);
+}
+
+/*
+ * Does the peer have all that was completed here, although it lacks the exposed
+ * UUID? For a Primary, it must also have nothing from elsewhere.
+ *
+ * @slot is the peer's slot, or NULL if writes complete without waiting for it.
+ * If the last UUID of our detached disk was to reach the peer but never did, no
+ * write has completed in that generation either.
+ */
+bool drbd_diskless_may_revert(const struct drbd_uuids *ids,
+			      const struct drbd_peer_uuids *view,
+			      const struct drbd_uuid_slot *slot,
+			      const struct drbd_exposed_uuid *exposed,
+			      enum drbd_node_role role)
+{
+	bool unused = exposed_is_unused(ids, exposed, role);
+
+	if (slot && !slot->uuid && slot->confirmed &&
+	    drbd_uuid_equal(view->current_uuid, slot->confirmed) &&
+	    drbd_uuid_equal(ids->current_uuid,
+			    unused ? exposed->last_used : ids->exposed))
+		return true;
+	return unused &&
+	       (drbd_uuid_equal(view->current_uuid, exposed->last_used) ||
+		((role != DRBD_ROLE_PRIMARY ||
+		  exposed_is_predecessor(exposed, view->current_uuid)) &&
+		 drbd_peer_has_uuid(view, exposed->last_used)));
+}
+
+/*
+ * Go back to @uuid. If that is an unused generation too, the disk that has it
+ * may give it up as well, so it must remain possible to go back further.
+ */
+void drbd_diskless_revert(struct drbd_uuids *ids,
+			  struct drbd_exposed_uuid *exposed, u64 uuid,
+			  enum drbd_node_role role)
+{
+	bool unused = drbd_uuid_equal(exposed->unused, ids->exposed);
+	int i;
+
+	drbd_uuid_set_exposed(ids, uuid, role);
+	exposed->unconfirmed = false;
+	for (i = 0; unused && i < DRBD_MAX_PREDECESSORS; i++) {
+		if (drbd_uuid_equal(exposed->predecessors[i],
+				    exposed->last_used))
+			break;
+		if (drbd_uuid_equal(exposed->predecessors[i], uuid))
+			exposed->unused = ids->exposed;
+	}
+}
+
+/*
+ * Does the handshake need drbd_diskless_compare()? A Primary also reads from
+ * its peers while its own disk is attaching or detaching.
+ */
+bool drbd_diskless_must_compare(enum drbd_node_role role, enum drbd_disk disk,
+				enum drbd_disk peer_disk)
+{
+	if (peer_disk != DRBD_D_UP_TO_DATE)
+		return false;
+	return role == DRBD_ROLE_PRIMARY ? disk < DRBD_D_NEGOTIATING :
+					   disk == DRBD_D_DISKLESS;
+}
+
+/*
+ * Compare an UpToDate @peer with the exposed UUID during the handshake.
+ * @can_replay: I/O is still suspended, and the peer missed at least one write,
+ * all of which can be resent.
+ *
+ * Before it acts on OUTDATED or DISCONNECT, the caller tries to go back from an
+ * unused generation to the peer's, and then repeats the handshake.
+ */
+enum drbd_exposed_result
+drbd_diskless_compare(const struct drbd_uuids *ids,
+		      const struct drbd_uuid_env *env, int peer,
+		      const struct drbd_exposed_uuid *exposed,
+		      bool io_error, bool can_replay)
+{
+	const struct drbd_peer_uuids *view = env->peer[peer].uuids;
+	/* A Primary must not change its data under the application. */
+	enum drbd_exposed_result newer = env->role == DRBD_ROLE_PRIMARY ?
+		DRBD_EXPOSED_RETRY : DRBD_EXPOSED_ADOPT;
+
+	if (!ids->exposed)
+		return DRBD_EXPOSED_ADOPT;
+	if (drbd_uuid_equal(view->current_uuid, ids->exposed))
+		return DRBD_EXPOSED_SAME;
+	if (drbd_peer_has_uuid(view, ids->exposed))
+		return newer;
+	if (drbd_diskless_newer_peers(ids, env, peer))
+		return DRBD_EXPOSED_OUTDATED;
+	if (unused_uuid_superseded(ids, env, view, exposed))
+		return newer;
+	if (exposed->unconfirmed && can_replay &&
+	    exposed_is_predecessor(exposed, view->current_uuid))
+		return DRBD_EXPOSED_RELABEL;
+	if (exposed->unconfirmed && !io_error)
+		return DRBD_EXPOSED_OUTDATED;
+	return DRBD_EXPOSED_DISCONNECT;
+}
+
+/*
+ * The UUID to send: the exposed one, or what drbd_diskless_check_sent() chose
+ */
+u64 drbd_diskless_uuid_to_send(const struct drbd_uuids *ids,
+			       const struct drbd_uuid_env *env,
+			       const struct drbd_exposed_uuid *exposed,
+			       int peer)
+{
+	if (exposed->offers[peer] && !drbd_uuid_connected(&env->peer[peer]))
+		return exposed->offers[peer];
+	return ids->exposed;
+}
+
+/*
+ * Returns false if the UUID sent to @peer does not fit the handshake result, so
+ * that the handshake must be repeated. @uuid is the peer's current UUID;
+ * @relabel is set for DRBD_EXPOSED_RELABEL.
+ *
+ * A disk becomes Consistent when a diskless Primary presents another UUID (see
+ * follow_diskless_primary()), and then takes neither writes nor a new UUID. So
+ * a peer that is to be relabeled must be sent its own UUID. No other peer may
+ * be, as that would make it UpToDate.
+ */
+bool drbd_diskless_check_sent(struct drbd_exposed_uuid *exposed, int peer,
+			      bool relabel, u64 uuid)
+{
+	u64 before = exposed->offers[peer];
+
+	exposed->offers[peer] = relabel ? uuid : 0;
+	return drbd_uuid_equal(before, exposed->offers[peer]);
+}
+
+/*
+ * May the peer lack writes that were completed here?
+ *
+ * A Primary that is a sync target rotates UUIDs like a diskless one, but its
+ * handshake uses those of its disk. A generation whose writes are all held or
+ * failed may be abandoned, as possibly no disk has it.
+ */
+bool drbd_diskless_peer_behind(const struct drbd_uuids *ids,
+			       const struct drbd_peer_uuids *view,
+			       const struct drbd_exposed_uuid *exposed,
+			       bool io_error)
+{
+	if (drbd_uuid_unset(ids->exposed) ||
+	    drbd_peer_has_uuid(view, ids->exposed))
+		return false;
+	if (exposed_is_unused(ids, exposed, DRBD_ROLE_PRIMARY) &&
+	    drbd_peer_has_uuid(view, exposed->last_used))
+		return false;
+	if (!exposed->unconfirmed || io_error)
+		return true;
+	if (exposed->predecessors[0])
+		return !exposed_is_predecessor(exposed, view->current_uuid);
+	return exposed->released &&
+	       !drbd_peer_has_uuid(view, exposed->released);
+}
+
+/*
+ * The peer's disk state to assume on connect. With the UUID that this diskless
+ * Primary exposes, the peer becomes UpToDate (see follow_diskless_primary())
+ * but reports that only later. Writes until then must be replicated to it, not
+ * marked out of sync. If it stays Outdated, next to a second Primary, the state
+ * that it sends after every connect corrects this, and it refuses reads.
+ */
+enum drbd_disk drbd_diskless_peer_disk(const struct drbd_uuids *ids,
+				       const struct drbd_uuid_env *env,
+				       int peer, enum drbd_disk disk)
+{
+	const struct drbd_peer_uuids *view = env->peer[peer].uuids;
+
+	if (env->role == DRBD_ROLE_PRIMARY && env->disk == DRBD_D_DISKLESS &&
+	    (disk == DRBD_D_OUTDATED || disk == DRBD_D_CONSISTENT) &&
+	    drbd_uuid_equal(view->current_uuid, ids->exposed) &&
+	    !(view->flags & DRBD_UUID_FLAG_SYNC_TARGET))
+		return DRBD_D_UP_TO_DATE;
+	return disk;
+}
