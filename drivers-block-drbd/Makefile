@@ -13,6 +13,7 @@ drbd-y += proto/packets.o
 drbd-y += state/admin.o
 drbd-y += state/change.o
 drbd-y += state/change_rules.o
+drbd-y += state/check_rules.o
 drbd-y += state/connection.o
 drbd-y += state/device.o
 drbd-y += state/effect_rules.o
@@ -72,6 +73,7 @@ drbd-y += resync/verify.o
 
 drbd-y += cluster/attach.o
 drbd-y += cluster/blkdev.o
+drbd-y += cluster/compare.o
 drbd-y += cluster/compare_rules.o
 drbd-y += cluster/config.o
 drbd-y += cluster/connect.o

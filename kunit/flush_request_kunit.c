@@ -94,14 +94,19 @@ static void flush_hold_test(struct kunit *test)
 	KUNIT_ASSERT_NOT_NULL(test, primary);
 
 	drbd_flush_requested(primary, 1, 7, 100, ALL);
-	KUNIT_EXPECT_TRUE(test, drbd_flush_hold(primary, 1, true, 100));
-	KUNIT_EXPECT_FALSE(test, drbd_flush_hold(primary, 2, false, 110));
-	KUNIT_EXPECT_TRUE(test, drbd_flush_hold(primary, 1, true, 120));
-	KUNIT_EXPECT_FALSE(test, drbd_flush_hold(primary, 1, false, 130));
+	drbd_flush_hold(primary, 1, true, 100);
+	drbd_flush_hold(primary, 2, false, 110);
+	drbd_flush_hold(primary, 1, true, 120);
+	KUNIT_EXPECT_EQ(test, drbd_flush_due_rounds(primary, 1, 120), 0);
+	/* node 2 may be the source, and has to report these writes too */
+	KUNIT_EXPECT_EQ(test, drbd_flush_due_rounds(primary, 2, 120), 0);
+	drbd_flush_hold(primary, 1, false, 130);
 	KUNIT_EXPECT_EQ(test, drbd_flush_due_rounds(primary, 1, 129), 0);
+	KUNIT_EXPECT_EQ(test, drbd_flush_due_rounds(primary, 2, 129), 0);
 	/* later writes are replicated */
-	KUNIT_EXPECT_FALSE(test, drbd_flush_hold(primary, 1, false, 150));
+	drbd_flush_hold(primary, 1, false, 150);
 	KUNIT_EXPECT_EQ(test, drbd_flush_due_rounds(primary, 1, 130), BIT_ULL(1));
+	KUNIT_EXPECT_EQ(test, drbd_flush_due_rounds(primary, 2, 130), BIT_ULL(1));
 }
 
 static void flush_peer_lost_test(struct kunit *test)

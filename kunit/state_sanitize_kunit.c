@@ -218,8 +218,8 @@ static const struct rule_row rule_rows[] = {
 	{ "follow peer: not behind a Primary with a disk", 2, "OFF0 disk=Outdated c1.peer=Pri\n"
 	  "p1.peer_uuid=0x2000", "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=UpToDate",
 	  0, "" },
-	{ "follow peer: has all that a Primary has", 2,
-	  "disk=Outdated p0.pdsk=Outdated c1.peer=Pri", "p0.pdsk=UpToDate", 0, "disk=UpToDate" },
+	{ "follow peer: not while a Primary may write", 2,
+	  "disk=Outdated p0.pdsk=Outdated c1.peer=Pri", "p0.pdsk=UpToDate", 0, "" },
 	{ "follow peer: not without writes of a Primary", 2, "disk=Outdated p0.pdsk=Outdated\n"
 	  "c1.peer=Pri p1.oos_bits=1", "p0.pdsk=UpToDate", 0, "" },
 	{ "resync cancelled: not with a Primary that writes", 2,
@@ -385,6 +385,18 @@ static const struct rule_row rule_rows[] = {
 	{ "new UUID: bits from before the promotion", 1,
 	  "susp_user=1 role=Pri +want_new_uuid idle=1 p0.oos_bits=1 unwritten=1", "susp_user=0", 0,
 	  "" },
+	{ "new UUID: diskless, has written", 1,
+	  "susp_user=1 role=Pri disk=Diskless +want_new_uuid idle=1", "susp_user=0", 0,
+	  "susp_uuid=1" },
+	{ "new UUID: diskless, has not written", 1,
+	  "susp_user=1 role=Pri disk=Diskless +want_new_uuid idle=1 unwritten=1", "susp_user=0", 0,
+	  "" },
+	{ "new UUID: diskless, two Primaries allowed", 1,
+	  "susp_user=1 role=Pri disk=Diskless +want_new_uuid idle=1 unwritten=1 c0.two-primaries=1",
+	  "susp_user=0", 0, "susp_uuid=1" },
+	{ "new UUID: a write from before the promotion", 1,
+	  "susp_user=1 role=Pri disk=Diskless +want_new_uuid unwritten=1", "susp_user=0", 0,
+	  "susp_uuid=1" },
 	{ "forced demote: only a reader", 1, "role=Pri open_cnt=1", "role=Sec",
 	  DRBD_CHG_IGN_OPENERS, "" },
 	{ "forced demote: no role change", 1, "writable=1", "susp_user=1", DRBD_CHG_IGN_OPENERS,
@@ -537,6 +549,18 @@ static void want_replication_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, w->pd[0].old.replication);
 }
 
+/* A peer that has asked for all writes goes on getting them in WFBitMapS. */
+static void keep_replication_test(struct kunit *test)
+{
+	struct rows_world *w = rows_world(test, 1, 1, "p0.repl=Established p0.pdsk=Inconsistent");
+
+	w->pd[0].replicate_next = true;
+	w->pd[0].old.replication = true;
+	w->pd[0].new.replication = true;
+	go_to(test, w, DRBD_R_WF_BITMAP_S);
+	KUNIT_EXPECT_TRUE(test, drbd_state_replicates(&w->pd[0].old));
+}
+
 /* Does a Primary that loses a peer and keeps quorum hold its I/O? */
 static bool holds_io(struct kunit *test, bool by_tiebreaker, bool borrowed)
 {
@@ -562,6 +586,7 @@ static struct kunit_case sanitize_cases[] = {
 	KUNIT_CASE_PARAM(rule_test, rule_gen_params),
 	KUNIT_CASE_PARAM(select_test, select_gen_params),
 	KUNIT_CASE(want_replication_test),
+	KUNIT_CASE(keep_replication_test),
 	KUNIT_CASE(lost_voter_test),
 	{}
 };

@@ -558,7 +558,30 @@ static void diskless_revert_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_may_revert(&f->ids, view, NULL, &unused, role));
 }
 
+/* Our UUID A has crossed B from another Primary. Both were meant for node 1. */
+static void diskless_followed_test(struct kunit *test)
+{
+	struct drbd_exposed_uuid exposed = { .crossed = A, .followed = B, .newest_to = BIT(1) };
+	struct fixture *f = setup(test, 0, 0);
+	struct drbd_peer_uuids *view = &f->view[1];
+
+	f->ids.exposed = B;
+	view->current_uuid = A;
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_followed_in_vain(&f->ids, view, 1, &exposed));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_followed_in_vain(&f->ids, view, 2, &exposed));
+	view->current_uuid = C;
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_followed_in_vain(&f->ids, view, 1, &exposed));
+	view->current_uuid = A;
+	view->history[0] = B;
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_followed_in_vain(&f->ids, view, 1, &exposed));
+	/* A second disk may have B. */
+	view->history[0] = 0;
+	exposed.newest_to |= BIT(2);
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_followed_in_vain(&f->ids, view, 1, &exposed));
+}
+
 static struct kunit_case diskless_cases[] = {
+	KUNIT_CASE(diskless_followed_test),
 	KUNIT_CASE_PARAM(diskless_rotate_test, rotate_gen_params),
 	KUNIT_CASE(diskless_rotate_unknown_test),
 	KUNIT_CASE(diskless_rotate_two_primaries_test),

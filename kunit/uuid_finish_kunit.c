@@ -69,11 +69,13 @@ static void finish_obsolete_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), BIT(1));
 	f->env.peer[1].proto = 120;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), BIT(1));
+	/* A later source may have overwritten what came from the Primary. */
 	f->env.sources = BIT(1);
-	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), BIT(1));
-	/* Two sources that follow a diskless Primary can differ. */
+	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), 0);
 	f->env.peer[1].role = DRBD_ROLE_SECONDARY;
 	f->env.peer[2].role = DRBD_ROLE_PRIMARY;
+	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), BIT(1));
+	/* Two sources that follow a diskless Primary can differ. */
 	f->env.peer[2].disk = DRBD_D_DISKLESS;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), 0);
 	f->env.sources = BIT(3);

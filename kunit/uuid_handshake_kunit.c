@@ -359,6 +359,39 @@ static void handshake_attach_good_secondary_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, r.notices, DRBD_HS_MAYBE_UNUSED);
 }
 
+/* A peer that does not go back is only waited for until @revert_overdue. */
+static void handshake_unused_wait_test(struct kunit *test)
+{
+	static const struct hs_row split = { "", "C=b B=c", "C=a H=c", .proto = 124 };
+	static const struct hs_row idle = { "", "C=c", "C=a H=c", .proto = 124,
+					    .own_disk = UTD, .role = { PRI, SEC } };
+	static const struct hs_row source = { "", "C=a B=c", "C=c", .proto = 124 };
+	struct drbd_handshake *h = make_handshake(test, &split);
+	struct drbd_handshake_result r;
+
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.outcome, RETRY);
+	h->revert_overdue = true;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.outcome, DRBD_OUTCOME_DISCONNECT);
+	KUNIT_EXPECT_EQ(test, r.notices, SB_NOTICE);
+
+	h = make_handshake(test, &idle);
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.outcome, RETRY);
+	h->revert_overdue = true;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.d.strategy, DRBD_PRIMARY_DISCONNECT);
+
+	h = make_handshake(test, &source);
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.repl, WFS);
+	h->defer_resync = true;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.outcome, RETRY);
+	KUNIT_EXPECT_EQ(test, r.notices, DRBD_HS_MAYBE_UNUSED);
+}
+
 /* The peer has got one of two unconfirmed generations, which is in a slot. */
 static void handshake_revert_two_test(struct kunit *test)
 {
@@ -419,6 +452,25 @@ static void handshake_fenced_unused_test(struct kunit *test)
 	h->peer_disk = DRBD_D_INCONSISTENT;
 	drbd_uuid_handshake(h, &r);
 	KUNIT_EXPECT_EQ(test, r.repl, WFS);
+}
+
+/* The peer never got UUID a. An invalidated disk does not become its source. */
+static void handshake_invalidated_unused_test(struct kunit *test)
+{
+	static const struct hs_row row = { "", "C=a H=c", "C=c", .proto = 124,
+					   .disk = { INC, UTD } };
+	struct drbd_handshake *h = make_handshake(test, &row);
+	struct drbd_uuids *ids = (struct drbd_uuids *)h->c.ids;
+	struct drbd_handshake_result r;
+
+	h->c.connecting = true;
+	ids->slots[h->c.peer].confirmed = ids->history[0];
+	/* Any other Inconsistent disk may have writes of a later generation. */
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_NONE);
+	ids->invalidated = true;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_REVERT_SELF);
 }
 
 static void handshake_last_disk_test(struct kunit *test)
@@ -1034,6 +1086,122 @@ static void handshake_garbage_test(struct kunit *test)
 		KUNIT_EXPECT_GT_MSG(test, ops[i], 0, "bitmap operation %d", i);
 }
 
+/* UUIDs for handshake_both_sides_test(), which draws all other input */
+static const struct vector constellations[] = {
+	{ "same", "C=a", "C=a" },
+	{ "crashed", "C=a", "C=a", .crash = { 1, 0 } },
+	{ "crashed, protocol A", "C=a", "C=a", .crash = { 1, 0 }, .protocol = 'A' },
+	{ "both crashed", "C=a", "C=a", .crash = { 1, 1 } },
+	{ "survivor", "C=a", "C=a", .crash = { 1, 0 }, .rec = { 0, 1 } },
+	{ "lost quorum", "C=a", "C=a", .lq = { 1, 0 } },
+	{ "both lost quorum", "C=a", "C=a", .lq = { 1, 1 } },
+	{ "missed finish", "C=a B=b", "C=a", .missed = DRBD_MISSED_SOURCE },
+	{ "just created", "C=a", "C=JC" },
+	{ "bitmap", "C=a B=b", "C=b" },
+	{ "third slot", "C=a B=c n4=b", "C=b" },
+	{ "history", "C=a H=b", "C=b" },
+	{ "split brain", XA },
+	{ "split brain of a Primary", "C=a B=c*", "C=b B=c" },
+	{ "ambiguous split brain", XD },
+	{ "both in the history", "C=a H=b", "C=b H=a" },
+};
+
+KUNIT_ARRAY_PARAM_DESC(constellation, constellations, name);
+
+#define DRAW(rnd, ...) ({						\
+	static const int values[] = { __VA_ARGS__ };			\
+									\
+	values[prandom_u32_state(rnd) % ARRAY_SIZE(values)];		\
+})
+
+/* Draw the input of both nodes. They are configured alike. */
+static void draw_handshakes(struct rnd_state *rnd, struct pair *p, struct drbd_handshake *h)
+{
+	int victim = DRAW(rnd, -1, 0, 1), tiebreaker = DRAW(rnd, 0, 1), i;
+
+	h[0] = (struct drbd_handshake) {
+		.sb.policy = {
+			DRAW(rnd, DRBD_ASB_DISCONNECT, DRBD_ASB_DISCONNECT,
+			     DRBD_ASB_DISCARD_YOUNGER, DRBD_ASB_DISCARD_OLDER,
+			     DRBD_ASB_DISCARD_ZERO, DRBD_ASB_DISCARD_LEAST),
+			DRAW(rnd, DRBD_ASB_DISCONNECT, DRBD_ASB_CONSENSUS, DRBD_ASB_VIOLENTLY,
+			     DRBD_ASB_DISCARD_SECONDARY, DRBD_ASB_CALL_HELPER),
+			DRAW(rnd, DRBD_ASB_DISCONNECT, DRBD_ASB_VIOLENTLY, DRBD_ASB_CALL_HELPER),
+		},
+		.sb.always = DRAW(rnd, 0, 1),
+		.sb.quorum = DRAW(rnd, 0, 1),
+		.rr_conflict = DRAW(rnd, DRBD_ASB_DISCONNECT, DRBD_ASB_VIOLENTLY,
+				    DRBD_ASB_RETRY_CONNECT, DRBD_ASB_AUTO_DISCARD),
+		.demotion = DRAW(rnd, DRBD_DEMOTION_DONE, DRBD_DEMOTION_FAILED),
+		.other_source = DRBD_NO_NODE,
+	};
+	h[1] = h[0];
+	p->c[0].proto = DRAW(rnd, 118, 120, 121, 124);
+	p->c[1].proto = p->c[0].proto;
+	for (i = 0; i < 2; i++) {
+		h[i].c = p->c[i];
+		h[i].c.resolve_conflicts = i == tiebreaker;
+		h[i].role = i == victim ? SEC : DRAW(rnd, SEC, PRI);
+		h[i].disk = DRAW(rnd, INC, OUT, CON, UTD, UTD);
+		h[i].own_disk = h[i].disk;
+		h[i].stable = h[i].role == PRI || DRAW(rnd, 0, 1, 1);
+		h[i].sb.quorate = DRAW(rnd, 0, 1);
+		h[i].lost.sent = DRAW(rnd, 0, 1);
+		h[i].c.comm.bits = DRAW(rnd, 0, 1, 2);
+		h[i].c.flags |= (i == victim ? DRBD_UUID_FLAG_DISCARD_MY_DATA : 0) |
+				(h[i].disk == INC ? DRBD_UUID_FLAG_INCONSISTENT : 0) |
+				(h[i].stable ? DRBD_UUID_FLAG_STABLE : 0);
+		h[i].c.comm.flags = h[i].c.flags;
+		h[!i].peer_role = h[i].role;
+		h[!i].peer_disk = h[i].disk;
+		h[!i].sb.peer_quorate = h[i].sb.quorate;
+		h[!i].lost.received = h[i].lost.sent;
+		p->view[!i].flags = h[i].c.flags;
+		p->view[!i].dirty_bits = h[i].c.comm.bits;
+	}
+}
+
+/* As drbd_handshake_compare(); @h->demotion is the result of one, if it is needed. */
+static void decide_and_demote(struct drbd_handshake *h, struct drbd_handshake_result *r)
+{
+	enum drbd_demotion demotion = h->demotion;
+
+	h->demotion = DRBD_DEMOTION_NONE;
+	drbd_uuid_handshake(h, r);
+	if (r->outcome != DEMOTE)
+		return;
+	h->demotion = demotion;
+	if (demotion == DRBD_DEMOTION_DONE)
+		h->role = SEC;
+	drbd_uuid_handshake(h, r);
+}
+
+/* If both nodes agree to connect, a source has a target and vice versa. */
+static void handshake_both_sides_test(struct kunit *test)
+{
+	struct drbd_handshake *h = kunit_kzalloc(test, 2 * sizeof(*h), GFP_KERNEL);
+	struct pair *p = make_pair(test, test->param_value);
+	struct drbd_handshake_result r[2];
+	struct rnd_state rnd;
+	int round, connects = 0;
+
+	KUNIT_ASSERT_NOT_NULL(test, h);
+	prandom_seed_state(&rnd, 23);
+	for (round = 0; round < 10000; round++) {
+		draw_handshakes(&rnd, p, h);
+		decide_and_demote(&h[0], &r[0]);
+		decide_and_demote(&h[1], &r[1]);
+		if (r[0].outcome != GO || r[1].outcome != GO)
+			continue;
+		connects++;
+		KUNIT_ASSERT_EQ_MSG(test, r[1].repl,
+				    r[0].repl == EST ? EST : r[0].repl == WFS ? WFT : WFS,
+				    "round %d, protocol %d: %s and %s", round, h->c.proto,
+				    code_of(r[0].d.strategy), code_of(r[1].d.strategy));
+	}
+	KUNIT_EXPECT_GT(test, connects, 0);
+}
+
 static struct kunit_case handshake_cases[] = {
 	KUNIT_CASE_PARAM(handshake_test, hs_gen_params),
 	KUNIT_CASE(handshake_peer_disk_test),
@@ -1041,9 +1209,11 @@ static struct kunit_case handshake_cases[] = {
 	KUNIT_CASE(handshake_attach_unused_test),
 	KUNIT_CASE(handshake_attach_idle_primary_test),
 	KUNIT_CASE(handshake_attach_good_secondary_test),
+	KUNIT_CASE(handshake_unused_wait_test),
 	KUNIT_CASE(handshake_revert_two_test),
 	KUNIT_CASE(handshake_revert_history_test),
 	KUNIT_CASE(handshake_fenced_unused_test),
+	KUNIT_CASE(handshake_invalidated_unused_test),
 	KUNIT_CASE(handshake_last_disk_test),
 	KUNIT_CASE(handshake_newer_peer_test),
 	KUNIT_CASE(handshake_repl_test),
@@ -1062,6 +1232,7 @@ static struct kunit_case handshake_cases[] = {
 	KUNIT_CASE(handshake_answer_test),
 	KUNIT_CASE(handshake_claims_test),
 	KUNIT_CASE(handshake_garbage_test),
+	KUNIT_CASE_PARAM(handshake_both_sides_test, constellation_gen_params),
 	{}
 };
 

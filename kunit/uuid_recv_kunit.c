@@ -718,6 +718,11 @@ static void recv_current_fork_test(struct kunit *test)
 			DRBD_RECV_NEW_CURRENT);
 }
 
+static bool no_disk_adopts(struct fixture *f, u64 uuid, u64 weak, bool was_up_to_date)
+{
+	return drbd_uuid_no_disk_adopts(&f->ids, &f->env, 1, uuid, weak, was_up_to_date);
+}
+
 /* The diskless Primary 1 starts a generation, and may have lost our source 3. */
 static void recv_no_disk_adopts_test(struct kunit *test)
 {
@@ -729,26 +734,32 @@ static void recv_no_disk_adopts_test(struct kunit *test)
 	add_peer(f, 3, DRBD_D_UP_TO_DATE, DRBD_R_SYNC_TARGET);
 	f->env.peer[1].role = DRBD_ROLE_PRIMARY;
 	f->view[1].current_uuid = U;
-	KUNIT_EXPECT_TRUE(test, drbd_uuid_no_disk_adopts(&f->ids, &f->env, 1, C, alone));
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_no_disk_adopts(&f->ids, &f->env, 1, C, both));
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_no_disk_adopts(&f->ids, &f->env, 1, C, ~0ULL));
+	KUNIT_EXPECT_TRUE(test, no_disk_adopts(f, C, alone, true));
+	KUNIT_EXPECT_FALSE(test, no_disk_adopts(f, C, both, true));
+	KUNIT_EXPECT_FALSE(test, no_disk_adopts(f, C, ~0ULL, true));
 	f->env.peer[3].disk = DRBD_D_INCONSISTENT;
-	KUNIT_EXPECT_TRUE(test, drbd_uuid_no_disk_adopts(&f->ids, &f->env, 1, C, both));
-	/* It may have been resynced since we lost it. */
+	KUNIT_EXPECT_TRUE(test, no_disk_adopts(f, C, both, true));
+	KUNIT_EXPECT_TRUE(test, no_disk_adopts(f, C, both, false));
+	/* It may or may not have been resynced since we lost it. */
 	f->env.peer[3].repl = DRBD_R_OFF;
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_no_disk_adopts(&f->ids, &f->env, 1, C, both));
+	KUNIT_EXPECT_FALSE(test, no_disk_adopts(f, C, both, false));
+	KUNIT_EXPECT_TRUE(test, no_disk_adopts(f, C, both, true));
+	/* Node 4 is not a peer of ours. */
+	KUNIT_EXPECT_FALSE(test, no_disk_adopts(f, C, alone & ~BIT_ULL(4), false));
+	KUNIT_EXPECT_TRUE(test, no_disk_adopts(f, C, alone & ~BIT_ULL(4), true));
 	f->env.disk = DRBD_D_UP_TO_DATE;
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_no_disk_adopts(&f->ids, &f->env, 1, C, alone));
+	KUNIT_EXPECT_FALSE(test, no_disk_adopts(f, C, both, true));
+	KUNIT_EXPECT_FALSE(test, no_disk_adopts(f, C, alone, true));
 	f->env.disk = DRBD_D_OUTDATED;
-	KUNIT_EXPECT_TRUE(test, drbd_uuid_no_disk_adopts(&f->ids, &f->env, 1, C, alone));
+	KUNIT_EXPECT_TRUE(test, no_disk_adopts(f, C, alone, true));
 	/* Neither the handshake nor a repetition may drop the connection again. */
 	f->env.peer[1].role = DRBD_ROLE_UNKNOWN;
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_no_disk_adopts(&f->ids, &f->env, 1, C, alone));
+	KUNIT_EXPECT_FALSE(test, no_disk_adopts(f, C, alone, true));
 	f->env.peer[1].role = DRBD_ROLE_PRIMARY;
 	f->view[1].current_uuid = C;
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_no_disk_adopts(&f->ids, &f->env, 1, C, alone));
+	KUNIT_EXPECT_FALSE(test, no_disk_adopts(f, C, alone, true));
 	/* The Primary goes back to our generation. */
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_no_disk_adopts(&f->ids, &f->env, 1, U, alone));
+	KUNIT_EXPECT_FALSE(test, no_disk_adopts(f, U, alone, true));
 }
 
 /* Few distinct UUIDs, so that they collide */

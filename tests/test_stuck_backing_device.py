@@ -148,6 +148,21 @@ def test_late_read(cluster, how):
     recover(lab, resource, node, data)
 
 
+def test_late_write(cluster):
+    """dd reuses the buffer of an aborted write for its next block. The detached disk must not keep that in the place of the first."""
+    lab, resource, data = bring_up(cluster)
+    node = lab[0]
+    node.sh(f"head -c 8192 /dev/urandom >/tmp/blocks && {SUSPEND}")
+    writing = node.spawn(f"dd if=/tmp/blocks of={resource.device} bs=4k seek=300 conv=nocreat oflag=direct")
+    wait_pending(node)
+    node.sh("drbdsetup detach --force 0", 60)
+    writing.check(60)
+    node.sh(RESUME)
+    wait_view(resource, node, lambda seen: seen[1] == ["Diskless"], "does not let the disk go")
+    node.sh("dd if=/dev/vda bs=4k skip=300 count=1 iflag=direct | cmp -n 4096 - /tmp/blocks")
+    recover(lab, resource, node, data)
+
+
 @long
 def test_queued_commands_are_killed(cluster):
     """Commands that wait behind a stuck one end by SIGTERM, and status still answers."""

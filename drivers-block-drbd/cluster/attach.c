@@ -267,9 +267,9 @@ static int drbd_attach_read_md(struct drbd_attach_ctx *a, struct drbd_sb *sb)
 }
 
 /* The reason for a refusal goes to @cmd, which may be NULL. */
-int drbd_set_disk_state(struct drbd_device *dev, enum drbd_disk disk,
-			unsigned int flags, const char *cause,
-			struct drbd_cmd *cmd)
+static int drbd_set_disk_state(struct drbd_device *dev, enum drbd_disk disk,
+			       unsigned int flags, const char *cause,
+			       struct drbd_cmd *cmd)
 {
 	struct drbd_states *st = &dev->res->st;
 	struct drbd_change chg;

@@ -186,9 +186,6 @@ void drbd_role_send_to_peers(struct drbd_resource *res, bool consider_resync);
 
 int drbd_disk_conf_supported(struct drbd_cmd *cmd,
 			     const struct drbd_disk_conf *conf);
-int drbd_set_disk_state(struct drbd_device *dev, enum drbd_disk disk,
-			unsigned int flags, const char *cause,
-			struct drbd_cmd *cmd);
 int drbd_attach(struct drbd_cmd *cmd, const struct drbd_disk_conf *conf,
 		bool discard_my_data);
 enum drbd_rv drbd_change_after_uuids(struct drbd_device *dev,
@@ -243,6 +240,8 @@ int drbd_receiver_start(struct drbd_connection *conn);
 void drbd_receiver_stop(struct drbd_connection *conn);
 void drbd_run_handshake_helpers(struct drbd_peer_device *pd,
 				unsigned int notices);
+void drbd_check_revert_timeouts(struct drbd_peer_device *pd,
+				struct drbd_handshake *h);
 
 /* Disconnecting at the request of the admin */
 
@@ -268,19 +267,24 @@ void drbd_handshake_prepare(struct drbd_resource *res, int node_id);
 void drbd_handshake_arm_compare(struct drbd_connection *conn);
 void drbd_connect_commit(struct drbd_connection *conn);
 void drbd_handshake_note_attaches(struct drbd_resource *res);
-enum drbd_strategy drbd_handshake_strategy(struct drbd_peer_device *pd,
-					   struct drbd_handshake *h);
 bool drbd_exposed_revert(struct drbd_peer_device *pd,
 			 struct drbd_uuid_env *env);
 void drbd_connect_work(struct work_struct *work);
 int drbd_got_state(struct drbd_peer_device *pd,
 		   const struct drbd_wire_state *state);
+void drbd_handshake_validate_state(struct drbd_connection *conn);
+
+/* compare.c */
+void drbd_add_last_peer_uuids(struct drbd_device *dev,
+			      struct drbd_uuid_env *env);
+bool drbd_handshake_is_dry_run(const struct drbd_connection *conn);
 void drbd_handshake_compare(struct drbd_peer_device *pd, bool attach,
 			    struct drbd_handshake_result *r);
 bool drbd_handshake_refuses_attach(struct drbd_peer_device *pd);
-void drbd_handshake_validate_state(struct drbd_connection *conn);
-void drbd_find_sync_source(struct drbd_device *dev);
+enum drbd_strategy drbd_handshake_strategy(struct drbd_peer_device *pd,
+					   struct drbd_handshake *h);
 void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind);
+void drbd_find_sync_source(struct drbd_device *dev);
 
 /* reconcile.c */
 int drbd_send_lost_primary(struct drbd_connection *conn);
@@ -299,7 +303,7 @@ void drbd_reconnect_if_attached_outdated(struct drbd_peer_device *pd,
 					 enum drbd_disk from,
 					 enum drbd_disk to);
 void drbd_uuids_reevaluate_state(struct drbd_peer_device *pd, bool exposed);
-bool drbd_new_volume_missed_peer(struct drbd_peer_device *pd,
+bool drbd_uuid_comparison_missed(struct drbd_peer_device *pd,
 				 enum drbd_repl repl);
 void drbd_outdate_older_disk(struct drbd_peer_device *pd);
 void drbd_outdate_if_behind(struct drbd_device *dev);

@@ -87,6 +87,8 @@ void drbd_run_handshake_helpers(struct drbd_peer_device *pd,
 
 	if (connecting) {
 		notices &= ~pd->notified;
+		if (notices & DRBD_HS_MAYBE_UNUSED)
+			pd->unused_since = jiffies;
 		pd->notified |= notices;
 	}
 	if (notices & DRBD_HS_INITIAL_SPLIT_BRAIN)
@@ -103,6 +105,47 @@ void drbd_run_handshake_helpers(struct drbd_peer_device *pd,
 	 */
 	if (connecting && notices && READ_ONCE(conn->handshakes) != attempt)
 		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+}
+
+/* With default options, a peer that is up reconnects within this time. */
+#define DEFER_RESYNC_TIMEOUT	(15 * HZ)
+#define REVERT_TIMEOUT		(60 * HZ)
+
+/*
+ * A node that was resynced to an unused generation cannot go back from it. So a
+ * crashed Primary sets @h->defer_resync for a while, until it has met the peers
+ * that have yet to confirm its UUID.
+ *
+ * A peer that is able to go back does so in its first handshake with us.
+ * @h->revert_overdue ends the retries with one that is not.
+ */
+void drbd_check_revert_timeouts(struct drbd_peer_device *pd,
+				struct drbd_handshake *h)
+{
+	unsigned long waited = 0;
+	int node;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+	if (!h->c.connecting)
+		return;
+	if (pd->notified & DRBD_HS_MAYBE_UNUSED)
+		waited = jiffies - pd->unused_since;
+	h->revert_overdue = waited >= REVERT_TIMEOUT;
+	if (waited >= DEFER_RESYNC_TIMEOUT || h->role == DRBD_ROLE_PRIMARY ||
+	    !(h->c.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY ||
+	      h->c.ids->invalidated))
+		return;
+	for (node = 0; node < DRBD_NODES; node++) {
+		const struct drbd_uuid_slot *slot = &h->c.ids->slots[node];
+		struct drbd_peer_device *other;
+
+		other = drbd_device_peer(pd->dev, node);
+		/* Do not wait for a peer whose own connect is being retried. */
+		if (other && other != pd && !slot->uuid && slot->confirmed &&
+		    drbd_pd_repl(other) == DRBD_R_OFF &&
+		    !(other->notified & DRBD_HS_MAYBE_UNUSED))
+			h->defer_resync = true;
+	}
 }
 
 static int drbd_receive_one_packet(struct drbd_connection *conn)

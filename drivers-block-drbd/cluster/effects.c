@@ -74,6 +74,9 @@ static void drbd_state_refresh_peer(struct drbd_states *st,
 	sp->bitmap = pd->conf.bitmap;
 	sp->uuids_received = pd->uuids_valid;
 	sp->current_uuid = pd->uuids_valid ? pd->uuids.current_uuid : 0;
+	sp->is_target = sp->old.repl == DRBD_R_ESTABLISHED &&
+			drbd_repl_is_target(pd->state.conn) &&
+			!drbd_conn_is_84(pd->conn);
 	sp->lags = pd->uuids_valid && drbd_peer_lags_exposed(pd);
 	sp->stable = pd->uuids_valid && pd->uuids.flags & DRBD_UUID_FLAG_STABLE;
 }
@@ -216,6 +219,9 @@ static void drbd_state_published(struct drbd_states *st)
 		dev->io.valid = false;
 		WRITE_ONCE(dev->direct_reads, false);
 		dev->exposed.had_quorum |= st->s.quorum_on && sd->old.quorum;
+		if (sd->old.disk > DRBD_D_OUTDATED ||
+		    st->s.old.role == DRBD_ROLE_PRIMARY)
+			dev->discarded_for = 0;
 		for (i = 0; i < DRBD_NODES; i++)
 			dev->uuids.slots[i].flags = sd->slot_flags[i];
 	}

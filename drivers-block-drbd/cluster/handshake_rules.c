@@ -146,11 +146,13 @@ static bool apply_split_brain_policies(const struct drbd_handshake *h,
 {
 	int self = h->c.ids->self;
 	struct drbd_split_brain sb = h->sb;
+	bool outvoted = sb.quorum && !sb.quorate && sb.peer_quorate;
 	enum drbd_asb_verdict verdict;
 
 	sb.proto = h->c.proto;
 	sb.resolve_conflicts = h->c.resolve_conflicts;
-	sb.role = h->role;
+	/* Decide as before a demotion, or the verdict would change. */
+	sb.role = h->demotion ? DRBD_ROLE_PRIMARY : h->role;
 	sb.peer_role = h->peer_role;
 	sb.inconsistent = h->disk == DRBD_D_INCONSISTENT;
 	sb.peer_inconsistent = h->peer_disk == DRBD_D_INCONSISTENT;
@@ -158,25 +160,23 @@ static bool apply_split_brain_policies(const struct drbd_handshake *h,
 	sb.peer_was_primary = h->c.view->bitmap[self] & DRBD_UUID_PRIMARY;
 	sb.bits = h->c.comm.bits;
 	sb.peer_bits = h->c.view->dirty_bits;
-	/* Decide as before the demotion, or the verdict would change. */
-	if (h->demotion == DRBD_DEMOTION_DONE)
-		sb.role = DRBD_ROLE_PRIMARY;
-
 	verdict = drbd_after_split_brain(&sb);
-	if (sb.quorum && !sb.quorate && sb.peer_quorate &&
-	    sb.policy[0] == DRBD_ASB_DISCONNECT && generation_may_be_used(h))
-		verdict = DRBD_ASB_UNRESOLVED;
+	if (verdict == DRBD_ASB_TARGET_IF_DEMOTED && !h->demotion)
+		return false;
 	if (verdict == DRBD_ASB_BAD_POLICY)
 		r->notices |= DRBD_HS_BAD_POLICY;
-	if (verdict == DRBD_ASB_TARGET_IF_DEMOTED) {
-		if (h->demotion == DRBD_DEMOTION_NONE)
-			return false;
-		if (h->demotion == DRBD_DEMOTION_FAILED) {
-			r->notices |= DRBD_HS_PRI_LOST_AFTER_SB;
-			verdict = DRBD_ASB_UNRESOLVED;
-		}
-	}
 	r->d.strategy = drbd_asb_strategy(r->d.strategy, verdict);
+	if (h->demotion == DRBD_DEMOTION_FAILED &&
+	    verdict == DRBD_ASB_TARGET_IF_DEMOTED)
+		r->notices |= DRBD_HS_PRI_LOST_AFTER_SB;
+	else if (!(verdict == DRBD_ASB_TARGET && generation_may_be_used(h) &&
+		   outvoted && sb.policy[0] == DRBD_ASB_DISCONNECT))
+		return true;
+	/* We refuse. If the peer ignores its discard-my-data, so must we. */
+	r->d.strategy = DRBD_SPLIT_BRAIN_DISCONNECT;
+	if ((sb.proto < 121 || sb.inconsistent) &&
+	    !(h->c.flags & DRBD_UUID_FLAG_DISCARD_MY_DATA))
+		r->notices |= DRBD_HS_SPLIT_BRAIN;
 	return true;
 }
 
@@ -197,7 +197,7 @@ static bool resolve_split_brain(const struct drbd_handshake *h,
 	}
 	/* An Inconsistent source would leave no usable disk. */
 	if (r->d.strategy == DRBD_SPLIT_BRAIN_DISCONNECT &&
-	    user != DRBD_NO_SYNC &&
+	    user != DRBD_NO_SYNC && !(r->notices & DRBD_HS_SPLIT_BRAIN) &&
 	    (source != DRBD_D_INCONSISTENT || h->disk == h->peer_disk))
 		r->d.strategy = ambiguous ? drbd_strategy_to_full_sync(user) :
 					    user;
@@ -459,18 +459,17 @@ static bool third_disk_on_both_sides(const struct drbd_uuid_compare_input *c)
 
 /*
  * A Primary stores a new UUID before it sends it. If it fails in between and
- * the others take over, it seems to have newer data, or a split brain.
+ * the others take over, it seems to have newer data, or a split brain. But a
+ * write only completes once every peer without a bitmap UUID has received it,
+ * and the UUID before it. If such a peer has neither confirmed the generation
+ * nor knows it now, no write has completed in it. Its owner then returns to the
+ * generation before; the bitmap covers what it has written. With protocol A
+ * that undoes the writes that were still on their way, as any failover does.
+ * That case, like two Primaries, requires quorum or fencing.
  *
- * But a write only completes once every peer without a bitmap UUID has received
- * it, and the UUID before it. If such a peer has neither confirmed the
- * generation nor knows it now, no write has completed in it. Its owner then
- * returns to the generation before; the bitmap covers what it has written.
- * With protocol A that undoes the writes that were still on their way, as any
- * failover does. That case, like two Primaries, requires quorum or fencing.
- *
- * The peer retries until then. A third node cannot tell which generation is the
- * unused one; it retries too if quorum or fencing implies that one must be. In
- * an attach, only the attaching disk can revert, and must be attached again.
+ * The peer retries for a while. If quorum or fencing implies that one of two
+ * generations is unused, any node retries until a third disk shows which one.
+ * In an attach, only the attaching disk can revert, and must be attached again.
  * It does so for any good peer, whose disk its resync could leave Outdated.
  */
 static void revert_unused_generation(const struct drbd_handshake *h,
@@ -479,10 +478,7 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 	const struct drbd_uuid_compare_input *c = &h->c;
 	const struct drbd_uuid_slot *own = &c->ids->slots[c->peer];
 	bool split = is_split_brain(r->d.strategy);
-	/*
-	 * We crashed as Primary, and others may have taken over: we have been
-	 * fenced, or the peer stayed up. Do not spread our generation then.
-	 */
+	/* Others may have taken over: we were fenced, or the peer stayed up. */
 	bool crashed = h->role == DRBD_ROLE_SECONDARY &&
 		       c->flags & DRBD_UUID_FLAG_CRASHED_PRIMARY &&
 		       (h->disk == DRBD_D_OUTDATED ? h->peer_disk >= h->disk :
@@ -490,7 +486,7 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 			c->view->flags & DRBD_UUID_FLAG_RECONNECT);
 	/* Only a good disk counts: others take writes without their UUID. */
 	bool used = h->peer_disk > DRBD_D_OUTDATED &&
-		    (h->peer_role == DRBD_ROLE_PRIMARY ||
+		    (h->peer_role == DRBD_ROLE_PRIMARY || c->ids->invalidated ||
 		     (h->attach && h->disk > DRBD_D_INCONSISTENT) ||
 		     !(c->view->flags & DRBD_UUID_FLAG_STABLE));
 	bool source = drbd_strategy_is_source(r->d.strategy);
@@ -506,6 +502,10 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 		h->sb.quorum && h->sb.peer_quorate &&
 		h->peer_disk != DRBD_D_OUTDATED;
 	bool guarded = h->sb.quorum || h->stonith;
+	/* The test for our own generation below, from the peer's side */
+	bool peer_may_revert = !peer_quorate && !c->view->bitmap[c->ids->self];
+	bool wait = (peer_may_revert && !h->revert_overdue) ||
+		    (guarded && third_disk_on_both_sides(c));
 
 	if ((!guarded && (h->two_primaries || c->wire_protocol == 'A')) ||
 	    h->sb.always || h->dry_run || c->proto < 124 ||
@@ -520,13 +520,13 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 		    !drbd_peer_has_uuid(c->view, own->confirmed))
 			return;
 		r->d.fix = DRBD_FIX_REVERT_SELF;
-	} else if (split || (took_over && !peer_quorate)) {
-		/* The same test from the peer's side, or a third node's. */
-		if ((peer_quorate || c->view->bitmap[c->ids->self]) &&
-		    !(guarded && third_disk_on_both_sides(c)))
-			return;
+	} else if ((wait && (split || (took_over && !peer_quorate))) ||
+		   (source && h->defer_resync)) {
 		r->notices |= DRBD_HS_MAYBE_UNUSED;
 	} else {
+		/* No policy may prefer unused data to completed writes. */
+		if (split && peer_may_revert)
+			r->d.strategy = DRBD_SPLIT_BRAIN_DISCONNECT;
 		return;
 	}
 	r->d.strategy = DRBD_RETRY_CONNECT;

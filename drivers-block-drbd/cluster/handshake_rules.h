@@ -47,6 +47,8 @@ struct drbd_handshake {
 	bool stonith;			/* fencing resource-and-stonith */
 	bool weak_quorum;		/* the quorum is not a majority */
 	bool peer_left_behind;		/* see drbd_uuid_left_behind() */
+	bool defer_resync;		/* our generation may be unused */
+	bool revert_overdue;		/* the peer has failed to revert */
 	enum drbd_demotion demotion;
 	int other_source;		/* third node we resync from, if any */
 	u64 partial;			/* nodes whose bitmaps are incomplete */

@@ -240,10 +240,14 @@ static void drbd_reconcile_start(struct drbd_connection *conn,
 	    READ_ONCE(st->s.old.role) == DRBD_ROLE_PRIMARY)
 		return;
 	drbd_for_each_peer_device(conn, pd) {
-		/* Equal dagtags don't rule out older differences. */
+		/*
+		 * Equal dagtags don't rule out older differences, such as
+		 * between this peer and a later source of our resync.
+		 */
 		if (READ_ONCE(pd->uuids_valid) &&
 		    drbd_peer_repl(pd) == DRBD_R_ESTABLISHED &&
-		    !(READ_ONCE(pd->dev->synced) & peer)) {
+		    !(READ_ONCE(pd->dev->synced) & peer) &&
+		    !(READ_ONCE(pd->dev->sources) & peer)) {
 			drbd_bm_apply_handshake(pd, &clear);
 			drbd_report_bits_cleared(pd);
 		}

@@ -264,8 +264,8 @@ drbd_resync_request_get_source(struct drbd_device *dev, bool *remind)
 /*
  * With equal UUIDs, protocol 118 only resyncs an Inconsistent disk. Without
  * bits, the comparison makes the disk UpToDate instead, unless it has the flag
- * of a crashed Primary. Returns false if the change is refused; the Outdated
- * disk might then be chosen as the source.
+ * of a crashed Primary or a Primary is connected. Returns false if the change
+ * is refused; the Outdated disk might then be chosen as the source.
  */
 static bool drbd_resync_request_invalidate(struct drbd_peer_device *pd)
 {
@@ -279,6 +279,7 @@ static bool drbd_resync_request_invalidate(struct drbd_peer_device *pd)
 	if (sp && sp->old.repl == DRBD_R_ESTABLISHED &&
 	    sp->old.disk == DRBD_D_UP_TO_DATE &&
 	    (sp->oos_bits || pd->uuids.dirty_bits ||
+	     drbd_state_peer_is_primary(&dev->res->st.s) ||
 	     drbd_req_state(dev)->old.crashed_primary) &&
 	    drbd_req_disk(dev) == DRBD_D_OUTDATED &&
 	    drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.current_uuid))

@@ -554,13 +554,20 @@ static bool drbd_sizes_must_reconnect_84(struct drbd_peer_device *pd,
 					 const struct drbd_wire_state *state,
 					 const struct size_exchange *x)
 {
+	u64 peer = drbd_node_mask(pd->conn->node_id);
 	struct drbd_device *dev = pd->dev;
 
 	guard(spinlock_irq)(&dev->res->st.lock);
-	return x->r.size > x->here.current_size && x->offer.has_data &&
-	       dev->synced & drbd_node_mask(pd->conn->node_id) &&
-	       drbd_req_disk(dev) >= state->disk &&
-	       drbd_uuid_equal(dev->uuids.current_uuid, pd->uuids.current_uuid);
+	if (x->r.size <= x->here.current_size || !x->offer.has_data ||
+	    drbd_req_disk(dev) < state->disk ||
+	    !drbd_uuid_equal(dev->uuids.current_uuid, pd->uuids.current_uuid))
+		return false;
+	/* A peer that grew first as our target is Outdated and won't ask. */
+	if (state->disk == DRBD_D_OUTDATED &&
+	    state->role != DRBD_ROLE_PRIMARY &&
+	    !(pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY))
+		dev->synced |= peer;
+	return dev->synced & peer;
 }
 
 /*

@@ -107,6 +107,10 @@ static int drbd_invalidate_start_resync(struct drbd_cmd *cmd,
  * a third node, a Primary would be the target, or the current UUIDs differ.
  * Only a Primary source may be in a later generation, as the UUIDs are not
  * compared again before its demotion.
+ *
+ * Two Primaries that differ do not resync each other, and a resync from one
+ * leaves bits for the other. To end that, follow the one with the lower node
+ * id, unless the other has announced writes that this disk lacks.
  */
 static enum drbd_repl drbd_resync_differing_repl(struct drbd_peer_device *pd)
 {
@@ -130,6 +134,10 @@ static enum drbd_repl drbd_resync_differing_repl(struct drbd_peer_device *pd)
 		if (other && other->resync.lacks &&
 		    drbd_volume_out_of_sync(dev, node))
 			newer |= drbd_node_mask(node);
+		if (primaries & drbd_node_mask(node) &&
+		    node < pd->conn->node_id && !pd->resync.lacks &&
+		    other && drbd_recheck_allowed(other))
+			return DRBD_R_ESTABLISHED;
 	}
 	if (!drbd_uuid_equal(pd->uuids.current_uuid, uuid) &&
 	    !(primaries & peer && drbd_peer_has_uuid(&pd->uuids, uuid)))
@@ -216,6 +224,14 @@ static int drbd_invalidate_disconnected(struct drbd_cmd *cmd,
 	}
 	if (d >= 0) {
 		st->s.dev[d].new.disk = DRBD_D_INCONSISTENT;
+		/*
+		 * An Inconsistent disk may have missed later UUIDs already. A
+		 * Primary keeps its disk, as the change is refused.
+		 */
+		if (st->s.dev[d].old.disk > DRBD_D_INCONSISTENT &&
+		    st->s.old.role != DRBD_ROLE_PRIMARY)
+			dev->uuids.invalidated =
+				st->s.dev[d].old.crashed_primary;
 		/* With protocol A or B, the flag would make us the source. */
 		st->s.dev[d].new.crashed_primary = false;
 	}

@@ -865,7 +865,7 @@ drbd_fence_propose_result(struct drbd_connection *conn,
  * have kept it and completed writes. Fencing them must not restore our quorum.
  * A peer that we have lost as a Secondary has to fence us before its promotion.
  */
-static bool drbd_fence_comes_too_late(struct drbd_connection *conn)
+static bool drbd_peers_may_be_quorate(struct drbd_connection *conn)
 {
 	const struct drbd_state_vector *s = &conn->res->st.s;
 	bool second = false, unknown = false;
@@ -909,7 +909,7 @@ static bool drbd_fence_apply_exit_code(struct drbd_connection *conn, int code,
 			  "ignoring the fence-peer exit code: peer reconnected\n");
 		return false;
 	}
-	if (drbd_fence_comes_too_late(conn)) {
+	if (drbd_peers_may_be_quorate(conn)) {
 		drbd_change_cancel(&chg);
 		drbd_warn(conn,
 			  "ignoring the fence-peer exit code: another Primary may have quorum\n");

@@ -319,8 +319,13 @@ static void drbd_twopc_propose(struct drbd_resource *res,
 
 	if (drbd_twopc_is_connect(msg) ||
 	    apply->primary_nodes & ~drbd_node_mask(res->node_id)) {
-		xa_for_each(&res->devices, volume, dev)
+		xa_for_each(&res->devices, volume, dev) {
 			drbd_exposed_mark_shared(&dev->exposed);
+			if (drbd_twopc_is_connect(msg) &&
+			    drbd_uuid_equal(dev->exposed.crossed,
+					    dev->uuids.exposed))
+				dev->exposed.crossed = 0;
+		}
 	}
 	/* Of two other nodes, one may resync the other and fail to tell us. */
 	if (drbd_twopc_is_connect(msg) && st->s.old.role != DRBD_ROLE_PRIMARY &&

@@ -227,9 +227,15 @@ static u64 drbd_peer_weak_nodes(struct drbd_peer_device *pd)
 /* Expose a peer's @uuid, which all but the @weak nodes may have too. */
 static void drbd_set_exposed_uuid(struct drbd_device *dev, u64 uuid, u64 weak)
 {
+	struct drbd_exposed_uuid *exposed = &dev->exposed;
+
 	guard(spinlock_irq)(&dev->res->st.lock);
 	if (drbd_misses_disk(dev, weak))
 		drbd_req_state(dev)->old.want_new_uuid = true;
+	if (!drbd_uuid_equal(uuid, dev->uuids.exposed) &&
+	    (!drbd_uuid_equal(dev->uuids.exposed, exposed->crossed) ||
+	     exposed->newest_to != ~weak))
+		exposed->crossed = 0;
 	drbd_uuid_set_exposed(&dev->uuids, uuid, dev->res->st.s.old.role);
 	dev->exposed_later = 0;
 }
@@ -352,7 +358,7 @@ static bool drbd_nothing_to_compare(struct drbd_peer_device *pd)
  * other for Diskless. That is common when a volume is added on all nodes, and
  * must not interrupt the other volumes without need.
  */
-bool drbd_new_volume_missed_peer(struct drbd_peer_device *pd,
+bool drbd_uuid_comparison_missed(struct drbd_peer_device *pd,
 				 enum drbd_repl repl)
 {
 	struct drbd_device *dev = pd->dev;
@@ -479,6 +485,7 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 	struct drbd_uuid_env env;
 	unsigned int todo;
 	bool connecting;
+	u64 until;
 
 	if (!drbd_peer_uuids_expected(pd->conn, &connecting))
 		return 0;
@@ -497,7 +504,9 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 	drbd_volume_uuid_env(dev, &env);
 	/* Not set if the volume has been deleted meanwhile. */
 	env.peer[node].uuids = &pd->uuids;
-	if (drbd_uuid_no_disk_adopts(&dev->uuids, &env, node, uuid, weak))
+	until = READ_ONCE(pd->up_to_date_until);
+	if (drbd_uuid_no_disk_adopts(&dev->uuids, &env, node, uuid, weak,
+				     time_before64(get_jiffies_64(), until)))
 		todo = DRBD_RECV_FORK;
 	else
 		todo = drbd_uuid_received_current(&dev->uuids, &env, node, uuid,
@@ -658,6 +667,12 @@ void drbd_forget_outdated_peers(struct drbd_device *dev, u64 nodes)
 	drbd_change_end(&chg);
 }
 
+static bool drbd_told_discard(const struct drbd_peer_device *pd)
+{
+	return pd->told_valid &&
+	       pd->told.flags & DRBD_UUID_FLAG_DISCARD_MY_DATA;
+}
+
 /* Detect resyncs between other nodes that finished without our knowledge. */
 static void drbd_detect_finished_resyncs(struct drbd_peer_device *pd)
 {
@@ -683,8 +698,15 @@ static void drbd_detect_finished_resyncs(struct drbd_peer_device *pd)
 						     &pd->told);
 		dev->md_dirty = true;
 	}
-	drbd_uuid_detect_finished(&dev->uuids, &env, from,
-				  drbd_bm_partial_nodes(dev), moves);
+	/*
+	 * Whether discard-my-data can reverse a resync depends on the slot that
+	 * has the peer's UUID. The peer goes by the slots that it was sent.
+	 */
+	if (!drbd_told_discard(pd) ||
+	    (env.peer[from].repl != DRBD_R_OFF &&
+	     env.disk != DRBD_D_NEGOTIATING))
+		drbd_uuid_detect_finished(&dev->uuids, &env, from,
+					  drbd_bm_partial_nodes(dev), moves);
 	dev->md_dirty |= moves->changed || moves->clear;
 	drbd_bm_mark_obsolete(dev, moves->obsolete | moves->clear);
 	drbd_bm_mark_copies(dev, moves, true);
@@ -693,7 +715,7 @@ static void drbd_detect_finished_resyncs(struct drbd_peer_device *pd)
 			continue;
 		other = drbd_device_peer(dev, i);
 		/* A handshake restarts if our UUIDs differ from those sent. */
-		if (other && other->told_valid)
+		if (other && other->told_valid && !drbd_told_discard(other))
 			other->told.bitmap_uuid = dev->uuids.slots[i].uuid;
 		/* It was resynced, so it may be promoted without us now. */
 		if (i != from && !dev->uuids.slots[i].uuid &&
@@ -861,6 +883,9 @@ bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 	if (!env.peer[node].uuids)
 		return false;
 	flags = drbd_volume_uuid_flags(pd);
+	/* Keep our data if the winner of a split brain has lost its own. */
+	if (!drbd_peer_has_uuid(&pd->uuids, dev->preferred))
+		dev->discarded_for &= ~drbd_node_mask(node);
 	/* We left it to the dagtags, but the peer has bits and sent none. */
 	if (pd->hs.d.strategy == DRBD_NO_SYNC && pd->uuids.dirty_bits &&
 	    pd->lost.sent && !pd->lost.received)

@@ -405,12 +405,13 @@ void drbd_flush_requested(struct drbd_flush_primary *primary, int target,
 }
 
 /*
- * @awaited, which is returned, says that this node is in WFBitMapS towards
- * @node. No round may be answered to @node then: it only gets P_OUT_OF_SYNC in
- * that state, and might finish before it sees them. Its round is therefore
- * extended to the @dagtag at which WFBitMapS ends.
+ * @awaited says that this node is in WFBitMapS towards @node. No round may be
+ * answered to @node then: it only gets P_OUT_OF_SYNC in that state, and might
+ * finish before it sees them. Its round is therefore extended to the @dagtag at
+ * which WFBitMapS ends. Until then it is not forwarded either, as @node may
+ * resync from a third node, which has to report these writes too.
  */
-bool drbd_flush_hold(struct drbd_flush_primary *primary, int node, bool awaited,
+void drbd_flush_hold(struct drbd_flush_primary *primary, int node, bool awaited,
 		     u64 dagtag)
 {
 	struct drbd_flush_round *round = &primary->round[node];
@@ -418,15 +419,14 @@ bool drbd_flush_hold(struct drbd_flush_primary *primary, int node, bool awaited,
 	if (round->held && !awaited)
 		round->dagtag = dagtag;
 	round->held = awaited;
-	return awaited;
 }
 
 /*
  * Returns the mask of targets whose round is now due for @node, once each.
  * @node gets P_FLUSH_REQUESTS_ACK for its own round, and P_FLUSH_FORWARD for
  * others. @acked is the position up to which peer acks were sent to @node or
- * not needed. Call whenever it changes, after sending the peer ack, unless
- * drbd_flush_hold() returns true.
+ * not needed. Call whenever it changes, after sending the peer ack, and after
+ * drbd_flush_hold() for all nodes.
  */
 u64 drbd_flush_due_rounds(struct drbd_flush_primary *primary, int node,
 			  u64 acked)
@@ -437,7 +437,8 @@ u64 drbd_flush_due_rounds(struct drbd_flush_primary *primary, int node,
 	for (target = 0; primary->targets >> target; target++) {
 		struct drbd_flush_round *round = &primary->round[target];
 
-		if (!(round->owed & drbd_node_mask(node)) ||
+		if (round->held || primary->round[node].held ||
+		    !(round->owed & drbd_node_mask(node)) ||
 		    !drbd_dagtag_newer_or_equal(acked, round->dagtag))
 			continue;
 		round->owed &= ~drbd_node_mask(node);

@@ -110,7 +110,7 @@ void drbd_peer_ack_plan(const struct drbd_received_write *write, u64 nodes,
 
 void drbd_flush_requested(struct drbd_flush_primary *primary, int target,
 			  u64 sequence, u64 dagtag, u64 connected);
-bool drbd_flush_hold(struct drbd_flush_primary *primary, int node, bool awaited,
+void drbd_flush_hold(struct drbd_flush_primary *primary, int node, bool awaited,
 		     u64 dagtag);
 u64 drbd_flush_due_rounds(struct drbd_flush_primary *primary, int node,
 			  u64 acked);

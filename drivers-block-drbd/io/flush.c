@@ -98,11 +98,11 @@ void drbd_flush_answer_rounds(struct drbd_resource *res)
 
 	lockdep_assert_held(&res->st.lock);
 
+	xa_for_each(&res->connections, node, conn)
+		drbd_flush_hold(&res->flush_rounds, node,
+				drbd_flush_waits_for_bitmap(res, node),
+				drbd_dagtag_to_flush(&res->dagtag));
 	xa_for_each(&res->connections, node, conn) {
-		if (drbd_flush_hold(&res->flush_rounds, node,
-				    drbd_flush_waits_for_bitmap(res, node),
-				    drbd_dagtag_to_flush(&res->dagtag)))
-			continue;
 		due = drbd_flush_due_rounds(&res->flush_rounds, node,
 					    res->covered);
 		for (target = 0; due && target < DRBD_NODES; target++) {

@@ -88,6 +88,7 @@ struct drbd_interval *drbd_interval_next(struct drbd_device *dev, u64 sector,
  *   aborted; NULL if there is no data or the allocation failed
  * @segments: number of entries in @bvecs
  * @inline_bvecs: storage for @bvecs if they are few
+ * @saved: copy of the data of an aborted write, or NULL
  * @at_disk: time of local submission, in jiffies
  * @op: operation and flags of @master
  * @sector: start sector
@@ -116,6 +117,7 @@ struct drbd_req {
 	struct bio_vec *bvecs;
 	unsigned int segments;
 	struct bio_vec inline_bvecs[4];
+	struct bio *saved;
 	u64 at_disk;
 	blk_opf_t op;
 	u64 sector;

@@ -86,7 +86,35 @@ void drbd_outdate_disk(struct drbd_device *dev, const char *cause)
 	drbd_change_end(&chg);
 }
 
-static void drbd_new_uuid_diskless(struct drbd_device *dev)
+static bool drbd_may_start_generation(struct drbd_device *dev, bool forced)
+{
+	struct drbd_states *st = &dev->res->st;
+	int d = drbd_states_dev(st, dev->volume);
+
+	lockdep_assert_held(&st->lock);
+
+	return d >= 0 &&
+	       (forced ? drbd_state_has_good_data(&st->s, d, DRBD_OLD) :
+			 drbd_state_must_rotate_uuid(&st->s, d));
+}
+
+/*
+ * Check again, and keep the lock until the UUID is rotated. Otherwise, it could
+ * leave behind the very peers whose loss has just cost us quorum. @own_data
+ * must still hold too: a disk that has just failed has to be left behind.
+ */
+static bool drbd_claim_rotation(struct drbd_device *dev, bool forced,
+				bool own_data)
+{
+	if (!drbd_may_start_generation(dev, forced) ||
+	    own_data != (drbd_req_disk(dev) == DRBD_D_UP_TO_DATE))
+		return false;
+	drbd_req_state(dev)->old.want_new_uuid = false;
+	return true;
+}
+
+/* Returns false if drbd_claim_rotation() fails. */
+static bool drbd_new_uuid_diskless(struct drbd_device *dev, bool forced)
 {
 	u64 tell = 0;
 	u64 exposed, weak;
@@ -100,6 +128,10 @@ static void drbd_new_uuid_diskless(struct drbd_device *dev)
 	 */
 	guard(mutex)(&dev->res->cluster.role_mutex);
 	spin_lock_irq(&dev->res->st.lock);
+	if (!drbd_claim_rotation(dev, forced, false)) {
+		spin_unlock_irq(&dev->res->st.lock);
+		return false;
+	}
 	drbd_volume_uuid_env(dev, &env);
 	drbd_forget_own_uuid(dev);
 	if (env.role == DRBD_ROLE_PRIMARY &&
@@ -123,11 +155,16 @@ static void drbd_new_uuid_diskless(struct drbd_device *dev)
 			};
 	}
 	weak = drbd_uuid_weak_nodes(&env, dev->res->node_id);
+	if (tell) {
+		dev->exposed.newest_to = ~weak;
+		dev->exposed.crossed = exposed;
+	}
 	spin_unlock_irq(&dev->res->st.lock);
 	/* A Consistent disk of our own does not get the new UUID. */
 	if (tell)
 		drbd_outdate_disk(dev, "new-uuid");
 	drbd_send_uuids_to_connected(dev, tell, 0, exposed, weak);
+	return true;
 }
 
 /*
@@ -281,7 +318,8 @@ void drbd_expose_later_uuid(struct drbd_device *dev)
 		drbd_uuid_set_exposed(&dev->uuids, uuid, env.role);
 }
 
-static void drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
+/* Returns false if drbd_claim_rotation() fails. */
+static bool drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 {
 	struct drbd_states *st = &dev->res->st;
 	u64 random[2] = { get_random_u64(), get_random_u64() };
@@ -291,6 +329,10 @@ static void drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 	u64 old, weak;
 
 	spin_lock_irq(&st->lock);
+	if (!drbd_claim_rotation(dev, forced, true)) {
+		spin_unlock_irq(&st->lock);
+		return false;
+	}
 	old = dev->uuids.current_uuid;
 	drbd_volume_uuid_env(dev, &env);
 	weak = drbd_uuid_weak_nodes(&env, dev->res->node_id);
@@ -320,16 +362,17 @@ static void drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 	drbd_send_uuids_to_connected(dev, unconfirmed,
 				     DRBD_UUID_FLAG_NEW_DATAGEN, 0, 0);
 	if (!made)
-		return;
+		return true;
 	drbd_md_sync(dev);
 	scoped_guard(spinlock_irq, &st->lock)
 		dev->unannounced = 0;
 	if (drbd_new_uuid_revert(dev, old))
-		return;
+		return true;
 	drbd_info(dev, "new current UUID %016llX\n", dev->uuids.current_uuid);
 	drbd_send_uuids_to_connected(dev, ~0ULL,
 				     forced ? 0 : DRBD_UUID_FLAG_NEW_DATAGEN,
 				     0, 0);
+	return true;
 }
 
 /**
@@ -347,28 +390,22 @@ static void drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 bool drbd_volume_new_uuid(struct drbd_device *dev, bool forced)
 {
 	struct drbd_states *st = &dev->res->st;
-	bool own_data;
-	int d;
+	bool done = false;
 
 	if (!drbd_generation_lock(dev))
 		return false;
 	spin_lock_irq(&st->lock);
-	d = drbd_states_dev(st, dev->volume);
-	if (d < 0 || !(forced ? drbd_state_has_good_data(&st->s, d, DRBD_OLD) :
-				drbd_state_must_rotate_uuid(&st->s, d))) {
+	while (!done && drbd_may_start_generation(dev, forced)) {
+		bool own_data = drbd_req_disk(dev) == DRBD_D_UP_TO_DATE;
+
+		dev->generating = true;
 		spin_unlock_irq(&st->lock);
-		mutex_unlock(&dev->generation);
-		return true;
+		if (own_data)
+			done = drbd_new_uuid_on_disk(dev, forced);
+		else
+			done = drbd_new_uuid_diskless(dev, forced);
+		spin_lock_irq(&st->lock);
 	}
-	st->s.dev[d].old.want_new_uuid = false;
-	dev->generating = true;
-	own_data = st->s.dev[d].old.disk == DRBD_D_UP_TO_DATE;
-	spin_unlock_irq(&st->lock);
-	if (own_data)
-		drbd_new_uuid_on_disk(dev, forced);
-	else
-		drbd_new_uuid_diskless(dev);
-	spin_lock_irq(&st->lock);
 	dev->generating = false;
 	spin_unlock_irq(&st->lock);
 	mutex_unlock(&dev->generation);

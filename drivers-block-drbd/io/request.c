@@ -524,6 +524,13 @@ static bool drbd_req_peer_ack_due(struct drbd_req *req, bool urgent)
 				   urgent, res->opts.peer_ack_window);
 }
 
+static void drbd_req_free_saved(struct bio *saved)
+{
+	bio_free_pages(saved);
+	bio_uninit(saved);
+	kfree(saved);
+}
+
 void drbd_req_free(struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
@@ -535,6 +542,8 @@ void drbd_req_free(struct drbd_req *req)
 	req->released = req->r.state & DRBD_REQ_LOCAL_PENDING;
 	if (req->released)
 		return;
+	if (req->saved)
+		drbd_req_free_saved(req->saved);
 	if (req->bvecs != req->inline_bvecs)
 		kfree(req->bvecs);
 	mempool_free(req, req_pool);
@@ -793,6 +802,37 @@ void drbd_req_hold_pages(struct drbd_req *req, bool hold)
 }
 
 /*
+ * After the abort, the application may modify the pages of a write. The disk
+ * would store that, and can still become a sync source: its metadata cannot be
+ * told from that of a crashed Primary. So keep the data, unless memory is
+ * short, for drbd_req_repeat_aborted(). bio_alloc() is not interrupt safe.
+ */
+static void drbd_req_save_data(struct drbd_req *req)
+{
+	unsigned int pages = DIV_ROUND_UP(req->r.size, PAGE_SIZE);
+	struct bio *saved = bio_kmalloc(pages, GFP_NOWAIT);
+	unsigned int left, len;
+	struct page *page;
+
+	lockdep_assert_held(&req->dev->res->st.lock);
+
+	if (!saved)
+		return;
+	bio_init_inline(saved, NULL, pages, REQ_OP_WRITE | REQ_SYNC | REQ_FUA);
+	for (left = req->r.size; left; left -= len) {
+		page = alloc_page(GFP_NOWAIT);
+		if (!page) {
+			drbd_req_free_saved(saved);
+			return;
+		}
+		len = umin(left, PAGE_SIZE);
+		__bio_add_page(saved, page, len, 0);
+	}
+	bio_copy_data(saved, req->master);
+	WRITE_ONCE(req->saved, saved);
+}
+
+/*
  * A late write only affects a detached disk, but needs bvecs of its own. A late
  * read into the application's pages would corrupt memory.
  */
@@ -832,9 +872,14 @@ void drbd_req_abort(struct drbd_device *dev)
 	spin_lock_irqsave(&res->st.lock, irq);
 	for (bucket = 0; bucket < HASH_SIZE(res->requests); bucket++) {
 		while ((req = drbd_req_find_abortable(dev, bucket))) {
+			if (req->bvecs)
+				drbd_req_save_data(req);
 			drbd_req_hold_pages(req, true);
 			drbd_req_event(req, DRBD_REQ_EV_LOCAL_ABORT,
 				       DRBD_NO_NODE, false);
+			/* Don't hold the lock for more than one copy. */
+			spin_unlock_irqrestore(&res->st.lock, irq);
+			spin_lock_irqsave(&res->st.lock, irq);
 		}
 	}
 	if (dev->backing)
@@ -855,6 +900,30 @@ static bool drbd_peer_gets_resync(struct drbd_device *dev, int node)
 	return sp && (sp->old.disk <= DRBD_D_INCONSISTENT ||
 		      sp->old.repl == DRBD_R_WF_BITMAP_S ||
 		      drbd_repl_is_source(sp->old.repl));
+}
+
+/*
+ * Does a peer that is not UpToDate have the write that @node has missed? A
+ * resync from @node may have undone it there, and no bitmap records that.
+ */
+static bool drbd_req_maybe_undone(struct drbd_req *req, int node)
+{
+	struct drbd_states *st = &req->dev->res->st;
+	int other;
+
+	lockdep_assert_held(&st->lock);
+
+	drbd_request_for_each_peer(&req->r, other) {
+		struct drbd_state_pd *sp =
+			drbd_states_pd(st, other, req->dev->volume);
+		u16 net = req->r.net[other];
+
+		if (other != node && net & DRBD_REQ_EXP_BARRIER_ACK &&
+		    (net & DRBD_REQ_NET_OK || !(net & DRBD_REQ_NET_LOST)) &&
+		    sp && sp->old.disk != DRBD_D_UP_TO_DATE)
+			return true;
+	}
+	return false;
 }
 
 /*
@@ -883,9 +952,13 @@ void drbd_req_walk(struct drbd_resource *res, enum drbd_request_event event,
 		}
 		if (event == DRBD_REQ_EV_RESEND &&
 		    req->r.state & DRBD_REQ_WRITE &&
-		    req->r.net[node] & DRBD_REQ_NET_PENDING)
+		    req->r.net[node] & DRBD_REQ_NET_PENDING) {
 			res->covered = drbd_flush_rewind_acked(res->covered,
 							       req->dagtag);
+			if (drbd_req_maybe_undone(req, node))
+				drbd_req_event(req, DRBD_REQ_EV_REPEAT,
+					       DRBD_NO_NODE, false);
+		}
 		drbd_req_event(req, event, node, false);
 	}
 	if (event == DRBD_REQ_EV_RESEND) {

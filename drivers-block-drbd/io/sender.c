@@ -1025,14 +1025,16 @@ static bool drbd_congested(struct drbd_connection *conn,
 /*
  * Called for each write queued for the peer. If a congestion threshold is
  * reached, schedule drbd_ahead_work(); this write is still replicated. While
- * &drbd_outgoing.congested is set, other UpToDate volumes follow as they are
- * written to.
+ * &drbd_outgoing.congested is set, other UpToDate volumes follow into Ahead as
+ * they are written to. But a busy link may never drain and clear that flag, so
+ * it is no reason to drop a connection that was kept earlier.
  */
 void drbd_ahead_check(struct drbd_connection *conn, struct drbd_device *dev)
 {
 	struct drbd_epoch *epoch = &conn->res->epoch;
 	u32 fill = conn->conf.cong_fill;
 	struct drbd_peer_device *pd;
+	bool follow;
 
 	lockdep_assert_held(&conn->res->st.lock);
 
@@ -1047,9 +1049,11 @@ void drbd_ahead_check(struct drbd_connection *conn, struct drbd_device *dev)
 	 */
 	if (fill && epoch->bytes >> SECTOR_SHIFT >= fill / 2)
 		drbd_epoch_close(epoch);
+	follow = conn->out.congested &&
+		 conn->conf.on_congestion == DRBD_CONGESTION_PULL_AHEAD;
 	pd = xa_load(&conn->peer_devices, dev->volume);
 	if (!pd || pd->congested || drbd_req_disk(dev) != DRBD_D_UP_TO_DATE ||
-	    !(conn->out.congested || drbd_congested(conn, dev)))
+	    !(follow || drbd_congested(conn, dev)))
 		return;
 	conn->out.congested = true;
 	pd->congested = true;
@@ -1076,6 +1080,44 @@ void drbd_ahead_reset(struct drbd_connection *conn)
 	drbd_ahead_clear_congested(conn);
 	xa_for_each(&conn->peer_devices, i, pd)
 		pd->ahead = false;
+}
+
+/*
+ * Drop a congested connection, unless that leaves a volume without quorum or
+ * takes its last good disk. That would stop the I/O that the policy is to keep
+ * going. The check and the change are one step, as other connections may be
+ * congested too.
+ */
+static void drbd_congestion_disconnect(struct drbd_connection *conn)
+{
+	struct drbd_states *st = &conn->res->st;
+	struct drbd_state_vector *s = &st->s;
+	struct drbd_change chg;
+	unsigned int d;
+	bool needed;
+	int c;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
+	chg.cause = "connection-dropped";
+	c = drbd_states_conn(st, conn->node_id);
+	if (c < 0 || s->conn[c].old.cstate != DRBD_C_CONNECTED)
+		goto cancel;
+	drbd_outdate_on_leave(conn, c);
+	drbd_state_set_cstate(s, c, DRBD_C_DISCONNECTING);
+	drbd_change_check(&chg);
+	needed = !drbd_state_all_quorate(s, DRBD_NEW);
+	for (d = 0; d < s->ndev; d++)
+		needed |= drbd_state_has_good_data(s, d, DRBD_OLD) &&
+			  !drbd_state_has_good_data(s, d, DRBD_NEW);
+	if (needed)
+		goto cancel;
+	drbd_state_begin(s);
+	drbd_outdate_on_leave(conn, c);
+	drbd_state_set_cstate(s, c, DRBD_C_DISCONNECTING);
+	drbd_change_end(&chg);
+	return;
+cancel:
+	drbd_change_cancel(&chg);
 }
 
 void drbd_ahead_work(struct work_struct *work)
@@ -1107,7 +1149,7 @@ void drbd_ahead_work(struct work_struct *work)
 		drbd_ahead_clear_congested(conn);
 		drbd_change_cancel(&chg);
 		if (action == DRBD_CONGESTION_DISCONNECT)
-			drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
+			drbd_congestion_disconnect(conn);
 		return;
 	}
 	xa_for_each(&conn->peer_devices, i, pd) {

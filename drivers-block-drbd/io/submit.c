@@ -283,9 +283,10 @@ static void drbd_req_local_endio(struct bio *bio)
 {
 	struct drbd_req *req = bio->bi_private;
 
-	if (drbd_error_is_request_fault(blk_status_to_errno(bio->bi_status)) &&
-	    (req->op & REQ_OP_MASK) == REQ_OP_WRITE &&
-	    drbd_req_is_replicated(req))
+	if (READ_ONCE(req->saved) ||
+	    (drbd_error_is_request_fault(blk_status_to_errno(bio->bi_status)) &&
+	     (req->op & REQ_OP_MASK) == REQ_OP_WRITE &&
+	     drbd_req_is_replicated(req)))
 		drbd_req_queue_discard(req);
 	else
 		drbd_req_local_complete(bio);
@@ -318,6 +319,35 @@ static blk_status_t drbd_req_retry_write_copy(struct drbd_req *req)
 	return status;
 }
 
+static void drbd_req_repeat_endio(struct bio *saved)
+{
+	struct drbd_req *req = saved->bi_private;
+
+	req->local->bi_status = saved->bi_status;
+	drbd_req_local_complete(req->local);
+}
+
+/*
+ * If the write was aborted, the disk may have stored what its pages held later.
+ * Overwrite that with the saved data. Don't wait: the detach would then take
+ * one timeout of a dead disk for each write. Returns false if nothing is saved.
+ */
+static bool drbd_req_repeat_aborted(struct drbd_req *req)
+{
+	struct bio *saved;
+
+	scoped_guard(spinlock_irq, &req->dev->res->st.lock)
+		saved = req->saved;
+	if (!saved)
+		return false;
+	bio_set_dev(saved, drbd_data_bdev(req->dev->backing));
+	saved->bi_iter.bi_sector = req->sector;
+	saved->bi_private = req;
+	saved->bi_end_io = drbd_req_repeat_endio;
+	submit_bio(saved);
+	return true;
+}
+
 static struct drbd_req *drbd_req_next_discard(struct drbd_device *dev)
 {
 	struct drbd_req *req;
@@ -331,7 +361,7 @@ static struct drbd_req *drbd_req_next_discard(struct drbd_device *dev)
 	return req;
 }
 
-/* Execute discards and write-zeroes, and retry rejected writes. */
+/* Execute discards and write-zeroes, and retry rejected or aborted writes. */
 void drbd_req_discard_work(struct work_struct *work)
 {
 	struct drbd_device *dev =
@@ -345,8 +375,12 @@ void drbd_req_discard_work(struct work_struct *work)
 
 		local = req->local;
 		if (!drbd_op_discards_or_zeroes(req->op)) {
+			if (drbd_req_repeat_aborted(req))
+				continue;
 			local->bi_status = drbd_req_retry_write_copy(req);
-			drbd_req_local_complete(local);
+			/* An abort may have come before the data was copied. */
+			if (!drbd_req_repeat_aborted(req))
+				drbd_req_local_complete(local);
 			continue;
 		}
 		if ((req->op & REQ_OP_MASK) == REQ_OP_WRITE_ZEROES)

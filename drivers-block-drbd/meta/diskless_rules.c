@@ -354,6 +354,23 @@ bool drbd_diskless_may_revert(const struct drbd_uuids *ids,
 }
 
 /*
+ * The new UUIDs of two Primaries have crossed, and we expose that of the other.
+ * Were both meant for the disk of @peer alone, and did that only get ours? Then
+ * the other is on no disk. With a second disk, we could not tell: the other
+ * Primary may have gone on with that one.
+ */
+bool drbd_diskless_followed_in_vain(const struct drbd_uuids *ids,
+				    const struct drbd_peer_uuids *view,
+				    int peer,
+				    const struct drbd_exposed_uuid *exposed)
+{
+	return exposed->crossed && exposed->newest_to == drbd_node_mask(peer) &&
+	       drbd_uuid_equal(ids->exposed, exposed->followed) &&
+	       drbd_peer_has_uuid(view, exposed->crossed) &&
+	       !drbd_peer_has_uuid(view, ids->exposed);
+}
+
+/*
  * Go back to @uuid. If that is an unused generation too, the disk that has it
  * may give it up as well, so it must remain possible to go back further.
  */

@@ -260,7 +260,13 @@ void drbd_device_state_changed(struct drbd_device *dev)
 	}
 	if (d >= 0 && s->dev[d].old.disk == DRBD_D_UP_TO_DATE)
 		dev->sources = 0;
+	if (d >= 0 && s->dev[d].old.disk != DRBD_D_INCONSISTENT)
+		dev->uuids.invalidated = false;
 	for (c = 0; d >= 0 && c < s->nconn; c++) {
+		if (s->conn[c].old.peer_role == DRBD_ROLE_PRIMARY ||
+		    (drbd_state_pd(s, d, c)->old.repl != DRBD_R_OFF &&
+		     drbd_state_pd(s, d, c)->old.disk != DRBD_D_DISKLESS))
+			dev->uuids.invalidated = false;
 		if (drbd_state_pd(s, d, c)->old.repl != DRBD_R_OFF)
 			dev->doubted &= ~drbd_node_mask(s->conn[c].node_id);
 		/*

@@ -21,10 +21,18 @@ const struct drbd_net_ops *drbd_net_ops __ro_after_init;
  * A sync source takes its target for Outdated or Inconsistent from the start.
  * Until the target has reported that, it may not have stored it, and could
  * restart as UpToDate. If it is lost then, it must be fenced or outvoted.
+ *
+ * So must a peer that we take for Outdated although it has reported UpToDate.
+ * Its vote for our promotion can overtake that P_STATE, so assume that one is
+ * on its way until the peer has sent UUIDs that list us as its Primary.
  */
 static void drbd_doubt_lost_target(struct drbd_connection *conn, int c)
 {
 	struct drbd_state_vector *s = &conn->res->st.s;
+	bool primary = s->old.role == DRBD_ROLE_PRIMARY &&
+		       s->conn[c].old.peer_role == DRBD_ROLE_SECONDARY &&
+		       !drbd_conn_is_84(conn);
+	u64 self = drbd_node_mask(s->node_id);
 	struct drbd_peer_device *pd;
 	struct drbd_state_pd *sp;
 	unsigned int d;
@@ -35,6 +43,12 @@ static void drbd_doubt_lost_target(struct drbd_connection *conn, int c)
 		if (pd && sp->old.repl > DRBD_R_ESTABLISHED &&
 		    pd->state.disk != DRBD_D_INCONSISTENT &&
 		    pd->state.disk != DRBD_D_OUTDATED)
+			sp->new.disk = DRBD_D_UNKNOWN;
+		if (pd && sp->old.repl == DRBD_R_ESTABLISHED &&
+		    sp->old.disk == DRBD_D_OUTDATED &&
+		    (pd->state.disk == DRBD_D_UP_TO_DATE ||
+		     (primary && (pd->uuids.flags & DRBD_UUID_FLAG_STABLE ||
+				  !(pd->uuids.node_mask & self)))))
 			sp->new.disk = DRBD_D_UNKNOWN;
 	}
 }

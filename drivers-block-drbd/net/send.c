@@ -32,6 +32,9 @@
 #define BACKLOG_BASE		1024
 #define BACKLOG_PER_VOLUME	16
 
+/* A connected peer is assumed to have processed a P_STATE after this time. */
+#define STATE_MAX_DELAY		(60 * HZ)
+
 struct drbd_backlog_packet {
 	struct list_head entry;
 	unsigned int len;
@@ -532,6 +535,9 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 		      drbd_crash_outranks_disks(conn);
 	const struct drbd_uuid_flag_input own = {
 		.discard = test_bit(DRBD_CONN_DISCARD_MY_DATA, &conn->flags) ||
+			   (connecting && dev->discarded_for & peer &&
+			    drbd_uuid_equal(dev->discarded,
+					    dev->uuids.current_uuid)) ||
 			   (attach && sd->old.disk == DRBD_D_NEGOTIATING &&
 			    dev->discard_my_data),
 		.inconsistent = !(sd->md_flags & DRBD_MDF_CONSISTENT),
@@ -732,12 +738,17 @@ static int __drbd_send_state(struct drbd_peer_device *pd,
 		return -ESTALE;
 	body.state = drbd_wire_state_encode(&state, pd->conn->link.version);
 	WRITE_ONCE(pd->told_disk, state.disk);
+	if (state.disk == DRBD_D_UP_TO_DATE)
+		WRITE_ONCE(pd->up_to_date_until, S64_MAX);
 	pd->told_primary = state.role == DRBD_ROLE_PRIMARY;
 	if (state.disk == DRBD_D_NEGOTIATING)
 		wake_up_all(&pd->dev->res->st.wait);
 	rv = drbd_send_packet(pd->conn, DRBD_P_STATE, pd->dev->volume, &body,
 			      NULL, 0);
 	WRITE_ONCE(pd->sent_disk, state.disk);
+	if (state.disk != DRBD_D_UP_TO_DATE && pd->up_to_date_until == S64_MAX)
+		WRITE_ONCE(pd->up_to_date_until,
+			   get_jiffies_64() + STATE_MAX_DELAY);
 	return rv;
 }
 

@@ -1022,6 +1022,7 @@ static int drbd_adm_connect_peer(struct drbd_cmd *cmd,
 	struct drbd_connection *conn = cmd->connection;
 	struct drbd_peer_device *pd;
 	struct drbd_change chg;
+	unsigned long i;
 	int c;
 
 	CLASS(drbd_admin, admin)(cmd, res);
@@ -1053,6 +1054,8 @@ static int drbd_adm_connect_peer(struct drbd_cmd *cmd,
 	}
 	assign_bit(DRBD_CONN_DISCARD_MY_DATA, &conn->flags,
 		   parms->discard_my_data);
+	xa_for_each(&conn->peer_devices, i, pd)
+		pd->dev->discarded_for &= ~drbd_node_mask(conn->node_id);
 	assign_bit(DRBD_CONN_TENTATIVE, &conn->flags, parms->tentative);
 	c = drbd_states_conn(&res->st, conn->node_id);
 	if (c >= 0)

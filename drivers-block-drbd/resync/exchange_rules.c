@@ -573,6 +573,8 @@ bool drbd_uuid_inherits_writes(const struct drbd_uuids *ids,
  * record the difference. From protocol 120 on, those for @env->sources
  * therefore stay. They cover no more than the later sources have sent. Keeping
  * those for other nodes too would make a new disk recheck the whole volume.
+ * The bits for a source that is Primary stay in any case: after an interrupted
+ * resize, a later source can differ from it in the new area.
  */
 u64 drbd_uuid_obsolete(const struct drbd_uuids *ids,
 		       const struct drbd_uuid_env *env)
@@ -585,7 +587,8 @@ u64 drbd_uuid_obsolete(const struct drbd_uuids *ids,
 	for (n = 0; n < DRBD_NODES; n++) {
 		const struct drbd_uuid_peer *peer = &env->peer[n];
 
-		if (diskless && env->sources & drbd_node_mask(n) &&
+		if ((diskless || peer->role == DRBD_ROLE_PRIMARY) &&
+		    env->sources & drbd_node_mask(n) &&
 		    peer->proto >= DRBD_PROTO_KEEP_BITS)
 			continue;
 		if (ids->slots[n].flags & DRBD_MDF_HAVE_BITMAP &&
@@ -941,10 +944,14 @@ u64 drbd_uuid_weak_sources(const struct drbd_uuid_env *env, u64 weak)
  * are not @weak, ours included, are Inconsistent or Outdated? It then takes one
  * of them for UpToDate, as the P_STATE that says otherwise is late. Our acks
  * would overtake that packet, and complete writes that a resync must undo.
+ *
+ * The state of a disk that we are not connected to is unknown. Assume the worst
+ * only if the Primary can take ours for UpToDate, because that was our report
+ * until recently (@was_up_to_date). The reconnect can cost the Primary quorum.
  */
 bool drbd_uuid_no_disk_adopts(const struct drbd_uuids *ids,
 			      const struct drbd_uuid_env *env, int from,
-			      u64 uuid, u64 weak)
+			      u64 uuid, u64 weak, bool was_up_to_date)
 {
 	int n;
 
@@ -959,8 +966,11 @@ bool drbd_uuid_no_disk_adopts(const struct drbd_uuids *ids,
 
 		if (weak & drbd_node_mask(n))
 			continue;
-		if (n != ids->self && !drbd_uuid_connected(peer))
+		if (n != ids->self && !drbd_uuid_connected(peer)) {
+			if (was_up_to_date)
+				continue;
 			return false;
+		}
 		if (disk != DRBD_D_INCONSISTENT && disk != DRBD_D_OUTDATED)
 			return false;
 	}

@@ -95,7 +95,7 @@ void drbd_uuid_detect_finished(struct drbd_uuids *ids,
 u64 drbd_uuid_weak_sources(const struct drbd_uuid_env *env, u64 weak);
 bool drbd_uuid_no_disk_adopts(const struct drbd_uuids *ids,
 			      const struct drbd_uuid_env *env, int from,
-			      u64 uuid, u64 weak);
+			      u64 uuid, u64 weak, bool was_up_to_date);
 u64 drbd_uuid_reported_weak(const struct drbd_uuid_env *env);
 u64 drbd_uuid_unreached_peers(const struct drbd_uuid_env *env, int primary);
 bool drbd_uuid_peer_is_current(const struct drbd_uuids *ids,

@@ -210,7 +210,7 @@ static void drbd_resync_forget_source(struct drbd_peer_device *pd)
  * nothing to add, but would keep this disk Inconsistent. And its own source may
  * in turn be waiting for this node.
  */
-static bool drbd_source_is_no_better(struct drbd_peer_device *pd)
+static bool drbd_source_is_redundant(struct drbd_peer_device *pd)
 {
 	return drbd_pd_state(pd)->new.disk == DRBD_D_INCONSISTENT &&
 	       drbd_uuid_equal(pd->uuids.current_uuid,
@@ -233,7 +233,7 @@ static void drbd_resync_end_paused(struct drbd_device *dev, int d, u32 flags)
 			continue;
 		if ((flags & DRBD_FINISH_TAKE_UUIDS &&
 		     (drbd_source_is_older(pd) ||
-		      drbd_source_is_no_better(pd))) ||
+		      drbd_source_is_redundant(pd))) ||
 		    (flags & DRBD_FINISH_END_PAUSED &&
 		     !drbd_source_has_more(pd))) {
 			sp->new.repl = DRBD_R_ESTABLISHED;

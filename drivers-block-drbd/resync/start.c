@@ -194,13 +194,31 @@ static int drbd_bitmap_merge_packet(struct drbd_peer_device *pd,
 	return rv;
 }
 
+/*
+ * A peer answers our attach with P_STATE before it sends a bitmap for the new
+ * disk. An earlier bitmap was meant for a disk that has been detached since.
+ */
+static bool drbd_bitmap_is_stale(struct drbd_peer_device *pd)
+{
+	const struct drbd_state_pd *sp = drbd_pd_state(pd);
+	enum drbd_disk disk = drbd_req_disk(pd->dev);
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	return disk == DRBD_D_ATTACHING ||
+	       (disk == DRBD_D_NEGOTIATING && sp &&
+		sp->old.disk >= DRBD_D_NEGOTIATING &&
+		sp->old.repl != DRBD_R_OFF && sp->old.neg == DRBD_NEG_PENDING);
+}
+
 static bool drbd_bitmap_may_receive(struct drbd_peer_device *pd)
 {
 	struct drbd_resource *res = pd->dev->res;
 	int c;
 
 	guard(spinlock_irq)(&res->st.lock);
-	if (!drbd_pd_state(pd) || !pd->conn->out.up)
+	/* A stale bitmap would hold up the P_STATE that ends Negotiating. */
+	if (!drbd_pd_state(pd) || !pd->conn->out.up || drbd_bitmap_is_stale(pd))
 		return true;
 	c = drbd_states_conn(&res->st, pd->conn->node_id);
 	return drbd_req_disk(pd->dev) != DRBD_D_NEGOTIATING ||
@@ -365,6 +383,12 @@ int drbd_receive_bitmap(struct drbd_connection *conn,
 		return 0;
 	}
 	slot = READ_ONCE(dev->uuids.slots[pd->conn->node_id].bitmap_index);
+	scoped_guard(spinlock_irq, &dev->res->st.lock) {
+		if (drbd_bitmap_is_stale(pd)) {
+			WRITE_ONCE(pd->resync.rx_open, false);
+			slot = -1;
+		}
+	}
 	if (slot >= 0)
 		rv = drbd_bitmap_merge_packet(pd, p, slot);
 	if (!rv && slot >= 0 && pd->resync.rx.done) {
@@ -581,8 +605,11 @@ bool drbd_resync_check_grow_source(struct drbd_peer_device *pd)
 	enum drbd_disk disk = drbd_req_disk(pd->dev);
 	u64 peer_uuid = pd->uuids.current_uuid;
 	u64 uuid = pd->dev->uuids.current_uuid;
+	struct drbd_states *st = &pd->dev->res->st;
+	int d = drbd_states_dev(st, pd->dev->volume);
+	const struct drbd_state_pd *sp;
 
-	lockdep_assert_held(&pd->dev->res->st.lock);
+	lockdep_assert_held(&st->lock);
 
 	/*
 	 * The new area can have two sources, such as two Primaries, and the
@@ -591,6 +618,13 @@ bool drbd_resync_check_grow_source(struct drbd_peer_device *pd)
 	 */
 	if (drbd_other_target(pd))
 		disk = DRBD_D_UP_TO_DATE;
+	/* Likewise if the resync from the first source is about to start. */
+	drbd_state_for_each_pd(&st->s, d, sp) {
+		if (sp->old.repl == DRBD_R_WF_BITMAP_T &&
+		    disk == DRBD_D_OUTDATED && peer_disk == DRBD_D_UP_TO_DATE &&
+		    drbd_uuid_equal(sp->current_uuid, uuid))
+			disk = DRBD_D_UP_TO_DATE;
+	}
 	if (drbd_conn_is_84(pd->conn) ||
 	    (disk == peer_disk &&
 	     (drbd_uuid_unset(peer_uuid) || drbd_uuid_equal(uuid, peer_uuid))))

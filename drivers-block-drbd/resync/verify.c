@@ -948,6 +948,7 @@ static bool drbd_recheck_due(struct drbd_peer_device *pd)
 			.due = jiffies +
 			       drbd_recheck_delay(dev, pd->conn->node_id),
 		};
+		rc->began = rc->due;
 		scoped_guard(spinlock, &dev->bm_lock)
 			dev->bm.rechecked |= drbd_recheck_slot_mask(pd);
 	}
@@ -1038,18 +1039,23 @@ bool drbd_probe_source(struct drbd_peer_device *pd)
 
 /*
  * A read may succeed next time, and a difference may be a write that had only
- * reached one of the disks. The delay doubles, up to about an hour.
+ * reached one of the disks. The delay doubles, up to about an hour, as a bad
+ * sector can stall a disk for seconds. Reads that fail at once, as without a
+ * path to the disk, cost little. So if nothing differs and the pass was short,
+ * the limit is 8 seconds, and the blocks are compared soon after a repair.
  */
 static void drbd_recheck_repeat_later(struct drbd_peer_device *pd)
 {
 	struct drbd_recheck *rc = &pd->resync.recheck;
-	unsigned int ms = MSEC_PER_SEC << rc->repeats;
+	bool cheap = !rc->differs && time_before(jiffies, rc->began + HZ);
+	unsigned int ms = MSEC_PER_SEC << min(rc->repeats, cheap ? 3 : 12);
 
-	rc->repeats = min(rc->repeats + 1, 12);
+	rc->repeats = min(rc->repeats + 1, cheap ? 3 : 12);
 	rc->unsettled = false;
 	rc->again = false;
 	rc->bit = 0;
 	rc->due = jiffies + msecs_to_jiffies(ms);
+	rc->began = rc->due;
 	drbd_resync_kick(pd, ms);
 }
 

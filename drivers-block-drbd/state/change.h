@@ -2,9 +2,9 @@
 /*
  * Resource state: locking, state change transactions and the state worker
  *
- * change_rules.c decides what a state change implies and whether it is valid.
- * change.c commits it atomically and runs the resulting actions ("effects",
- * see effect_rules.c) in order.
+ * change_rules.c decides what a state change implies, and check_rules.c whether
+ * it is valid. change.c commits it atomically and runs the resulting actions
+ * ("effects", see effect_rules.c) in order.
  *
  * &drbd_states.lock, "the state lock", is taken with interrupts disabled to
  * change the state or to read more than one field. Only leaf locks such as

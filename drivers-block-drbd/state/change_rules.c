@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Rules that complete or check a state change
+ * Rules that complete a state change
  *
  * A state change request only names the event, e.g. a lost connection. Its
  * consequences are derived here, so that they do not depend on who noticed it.
@@ -462,7 +462,7 @@ static void upgrade_outdated_disk(const struct rule_ctx *at)
 
 	if (pd->new.repl == DRBD_R_ESTABLISHED &&
 	    at->dev->new.disk == DRBD_D_OUTDATED && !primary_differs(at) &&
-	    !misses_writes(at) &&
+	    !misses_writes(at) && !drbd_state_needs_resync(at->s, at->d) &&
 	    (pd->new.disk == DRBD_D_UP_TO_DATE ||
 	     (pd->new.disk == DRBD_D_CONSISTENT &&
 	      !drbd_state_peer_is_primary(at->s))) &&
@@ -589,9 +589,14 @@ static void consume_got_stable(const struct rule_ctx *at)
  * from one and still miss the writes of the other. Only the first has those in
  * its bitmap, so a matching UUID does not make the disk UpToDate. Nor does it
  * if another connected Primary is diskless and has a different current UUID.
+ *
+ * If it has the same, see drbd_state_needs_resync(). But only wait for a resync
+ * if there is a source. A Primary without one counts on this disk as it
+ * connects, and starts a generation that an Outdated disk cannot adopt.
  */
 static bool outdated_beside_primary(const struct rule_ctx *at)
 {
+	bool has_source = false;
 	unsigned int c;
 
 	for (c = 0; c < at->s->nconn; c++) {
@@ -603,8 +608,9 @@ static bool outdated_beside_primary(const struct rule_ctx *at)
 		if (at->s->conn[c].old.peer_role == DRBD_ROLE_PRIMARY &&
 		    (pd->new.disk == DRBD_D_UP_TO_DATE || diverged))
 			return at->dev->new.disk == DRBD_D_OUTDATED;
+		has_source |= pd->new.disk == DRBD_D_UP_TO_DATE;
 	}
-	return false;
+	return has_source && drbd_state_needs_resync(at->s, at->d);
 }
 
 /*
@@ -690,12 +696,11 @@ static void distrust_older_peer(const struct rule_ctx *at)
 /* On becoming Inconsistent or a target, note if the peer still sends data. */
 static void set_peer_replication(const struct rule_ctx *at)
 {
-	bool connected = at->conn->new.cstate == DRBD_C_CONNECTED;
 	bool before = at->dev->old.disk == DRBD_D_INCONSISTENT &&
 		      at->conn->old.cstate == DRBD_C_CONNECTED;
 
-	if ((connected && at->dev->new.disk == DRBD_D_INCONSISTENT &&
-	     !before) ||
+	if ((at->conn->new.cstate == DRBD_C_CONNECTED &&
+	     at->dev->new.disk == DRBD_D_INCONSISTENT && !before) ||
 	    (drbd_repl_is_target(at->pd->new.repl) &&
 	     !drbd_repl_is_target(at->pd->old.repl)))
 		at->pd->new.peer_replication = at->pd->peer_replicate_next;
@@ -717,6 +722,10 @@ static void set_replication(const struct rule_ctx *at)
 	if (pd->old.disk == DRBD_D_INCONSISTENT &&
 	    pd->new.disk != DRBD_D_INCONSISTENT)
 		pd->new.replication = true;
+	/* The sync target of a third node relies on getting all writes. */
+	pd->new.replication_early |= before && pd->replicate_next &&
+		at->conn->protocol >= 123 && drbd_state_replicates(&pd->old) &&
+		pd->new.repl == DRBD_R_WF_BITMAP_S;
 	/*
 	 * Replicate to all peers on promotion. A sync target sends no
 	 * P_FLUSH_REQUESTS to a Secondary, so it may be UpToDate by now, and
@@ -731,10 +740,7 @@ static void set_replication(const struct rule_ctx *at)
 		pd->new.replication_early = false;
 }
 
-/*
- * Apply P_ENABLE_REPLICATION. It can arrive before this node has started as the
- * source. set_replication() may then turn replication on, but not off again.
- */
+/* Apply P_ENABLE_REPLICATION. It holds even if the resync starts later. */
 void drbd_state_want_replication(struct drbd_state_pd *pd, bool enable)
 {
 	pd->new.replication = enable;
@@ -909,16 +915,22 @@ static void suspend_without_data(struct drbd_state_vector *s)
 			   (lost || s->new.susp_nod));
 }
 
-/* Is it certain that no disk has missed a write of this Primary? */
+/*
+ * Is it certain that no disk has missed a write? If this Primary has written at
+ * all, or need not be the only one, it takes an UpToDate disk to tell.
+ */
 static bool no_write_missed(const struct drbd_state_vector *s, unsigned int d)
 {
-	const struct drbd_state_pd *pd;
+	bool need_disk = !s->unwritten;
+	unsigned int c;
 
-	drbd_state_for_each_pd(s, d, pd) {
-		if (pd->oos_bits && !s->unwritten)
+	for (c = 0; c < s->nconn; c++) {
+		if (drbd_state_pd(s, d, c)->oos_bits && !s->unwritten)
 			return false;
+		need_disk |= s->conn[c].two_primaries;
 	}
-	return s->dev[d].idle && s->dev[d].new.disk == DRBD_D_UP_TO_DATE;
+	return s->dev[d].idle &&
+	       (!need_disk || s->dev[d].new.disk == DRBD_D_UP_TO_DATE);
 }
 
 /*
@@ -966,535 +978,4 @@ void drbd_state_sanitize_io(struct drbd_state_vector *s, unsigned int flags)
 			     !drbd_state_all_quorate(s, DRBD_NEW);
 	suspend_for_new_uuid(s);
 	fail_io_on_demote(s, flags);
-}
-
-/*
- * Validation of state changes
- *
- * Hard rules reject impossible transitions. Soft rules protect data and users
- * from harmful requests; they do not apply to DRBD_CHG_HARD changes such as a
- * lost connection. Most only reject a change that makes things worse, so an
- * existing problem does not block an unrelated request.
- *
- * For each object, the order of the rules is ABI: the first failing rule
- * determines the error code, and user space reacts differently to each.
- */
-
-/* Apply the hard rules to a sanitized state. */
-enum drbd_rv drbd_state_check_hard(const struct drbd_state_vector *s)
-{
-	unsigned int i;
-
-	for (i = 0; i < s->nconn; i++) {
-		enum drbd_cstate old = s->conn[i].old.cstate;
-		enum drbd_cstate new = s->conn[i].new.cstate;
-
-		if (old == new)
-			continue;
-		if (old == DRBD_C_STANDALONE && new == DRBD_C_DISCONNECTING)
-			return DRBD_SS_ALREADY_STANDALONE;
-		if (old == DRBD_C_STANDALONE && new != DRBD_C_UNCONNECTED)
-			return DRBD_SS_NEED_CONNECTION;
-		if (old >= DRBD_C_TIMEOUT && old <= DRBD_C_TEAR_DOWN &&
-		    new != DRBD_C_UNCONNECTED && new != DRBD_C_DISCONNECTING)
-			return DRBD_SS_IN_TRANSIENT_STATE;
-		if (old == DRBD_C_DISCONNECTING && new != DRBD_C_STANDALONE)
-			return DRBD_SS_IN_TRANSIENT_STATE;
-	}
-	for (i = 0; i < s->ndev; i++) {
-		if (s->dev[i].old.disk == DRBD_D_DISKLESS &&
-		    (s->dev[i].new.disk == DRBD_D_FAILED ||
-		     s->dev[i].new.disk == DRBD_D_DETACHING))
-			return DRBD_SS_IS_DISKLESS;
-	}
-	return DRBD_SS_SUCCESS;
-}
-
-/* Context of the rules for a device, or with conn and pd for a peer device */
-struct check_ctx {
-	const struct drbd_state_vector *s;
-	const struct drbd_state_dev *dev;
-	const struct drbd_state_conn *conn;
-	const struct drbd_state_pd *pd;
-	struct drbd_state_reason *why;
-	unsigned int d;
-	unsigned int flags;
-};
-
-typedef enum drbd_rv (*check_fn)(const struct check_ctx *at);
-
-static bool state_promotes(const struct drbd_state_vector *s)
-{
-	return s->old.role != DRBD_ROLE_PRIMARY &&
-	       s->new.role == DRBD_ROLE_PRIMARY;
-}
-
-static bool any_handshake_running(const struct drbd_state_vector *s)
-{
-	unsigned int i;
-
-	for (i = 0; i < s->ndev * s->nconn; i++) {
-		if (s->pd[i].handshake_running &&
-		    s->pd[i].old.repl == DRBD_R_OFF)
-			return true;
-	}
-	return false;
-}
-
-static enum drbd_rv check_promotion(const struct drbd_state_vector *s)
-{
-	const struct drbd_state_conn *conn;
-
-	if (!state_promotes(s))
-		return DRBD_SS_SUCCESS;
-	for (conn = s->conn; conn < s->conn + s->nconn; conn++) {
-		if (conn->new.peer_role == DRBD_ROLE_PRIMARY &&
-		    !conn->two_primaries)
-			return DRBD_SS_TWO_PRIMARIES;
-		/* Writes of a lost 8.4 Primary may still be in flight here. */
-		if (conn->old.lost_primary_notice &&
-		    drbd_state_conn_is_84(conn))
-			return DRBD_SS_IN_TRANSIENT_STATE;
-	}
-	if (any_handshake_running(s))
-		return DRBD_SS_IN_TRANSIENT_STATE;
-	return s->new.fail_io ? DRBD_SS_DEVICE_IN_USE : DRBD_SS_SUCCESS;
-}
-
-/* Without allow-two-primaries, a Primary or a reader here blocks the peer. */
-static enum drbd_rv check_peer_promotion(const struct drbd_state_vector *s,
-					 const struct drbd_state_conn *conn)
-{
-	unsigned int d;
-
-	if (conn->two_primaries || conn->old.peer_role == DRBD_ROLE_PRIMARY ||
-	    conn->new.peer_role != DRBD_ROLE_PRIMARY)
-		return DRBD_SS_SUCCESS;
-	if (s->new.role == DRBD_ROLE_PRIMARY)
-		return DRBD_SS_TWO_PRIMARIES;
-	if (s->new.fail_io)
-		return DRBD_SS_SUCCESS;
-	for (d = 0; d < s->ndev; d++) {
-		if (s->dev[d].open && !s->dev[d].writable)
-			return DRBD_SS_PRIMARY_READER;
-	}
-	return DRBD_SS_SUCCESS;
-}
-
-static enum drbd_rv check_disk_in_handshake(const struct check_ctx *at)
-{
-	enum drbd_disk old = at->dev->old.disk, new = at->dev->new.disk;
-
-	/* The peer must compare the disk it was told of, unless that fails. */
-	if (any_handshake_running(at->s) &&
-	    ((old < DRBD_D_ATTACHING && new == DRBD_D_ATTACHING) ||
-	     (old == DRBD_D_ATTACHING && new >= DRBD_D_NEGOTIATING) ||
-	     (old > DRBD_D_NEGOTIATING && new == DRBD_D_DETACHING)))
-		return DRBD_SS_IN_TRANSIENT_STATE;
-	return DRBD_SS_SUCCESS;
-}
-
-static enum drbd_rv check_demote_writers(const struct check_ctx *at)
-{
-	if (at->s->old.role == DRBD_ROLE_PRIMARY &&
-	    at->s->new.role != DRBD_ROLE_PRIMARY && at->dev->writable &&
-	    !(at->flags & DRBD_CHG_IGN_OPENERS))
-		return DRBD_SS_DEVICE_IN_USE;
-	return DRBD_SS_SUCCESS;
-}
-
-static enum drbd_rv check_has_disk(const struct check_ctx *at)
-{
-	if (at->dev->old.disk == DRBD_D_DISKLESS &&
-	    at->dev->new.disk > DRBD_D_ATTACHING)
-		return DRBD_SS_IS_DISKLESS;
-	return DRBD_SS_SUCCESS;
-}
-
-/* Outdating must not upgrade a disk, except at the end of a resync. */
-static enum drbd_rv check_outdate(const struct check_ctx *at)
-{
-	enum drbd_disk old = at->dev->old.disk;
-	const struct drbd_state_pd *pd;
-
-	if (at->dev->new.disk != DRBD_D_OUTDATED || old >= DRBD_D_OUTDATED ||
-	    old == DRBD_D_ATTACHING || old == DRBD_D_NEGOTIATING)
-		return DRBD_SS_SUCCESS;
-	drbd_state_for_each_pd(at->s, at->d, pd) {
-		if (pd->old.repl == DRBD_R_SYNC_TARGET &&
-		    pd->new.repl == DRBD_R_ESTABLISHED)
-			return DRBD_SS_SUCCESS;
-	}
-	return DRBD_SS_LOWER_THAN_OUTDATED;
-}
-
-/* Is the local disk about to be resynced to another data generation? */
-static bool disk_gets_other_generation(const struct check_ctx *at)
-{
-	const struct drbd_state_pd *pd;
-
-	drbd_state_for_each_pd(at->s, at->d, pd) {
-		if ((pd->new.repl == DRBD_R_WF_BITMAP_T ||
-		     drbd_repl_is_target(pd->new.repl)) &&
-		    pd->current_uuid &&
-		    !drbd_uuid_equal(pd->current_uuid, at->dev->current_uuid))
-			return true;
-	}
-	return false;
-}
-
-/*
- * Is it ambiguous which data a promotion would expose? UpToDate peers can have
- * different generations if they have not connected to each other yet, and the
- * local disk is no help while it waits for a resync. Continuing from the older
- * generation would cause a split brain. The newer one counts even if its source
- * is not UpToDate: when the resync ends, the peers with the older one become
- * Outdated.
- */
-static bool exposed_data_ambiguous(const struct check_ctx *at)
-{
-	const struct drbd_state_vector *s = at->s;
-	u64 uuid = 0;
-	unsigned int c;
-
-	if (at->dev->new.disk < DRBD_D_INCONSISTENT ||
-	    at->dev->new.disk == DRBD_D_UP_TO_DATE)
-		return false;
-	for (c = 0; c < s->nconn; c++) {
-		const struct drbd_state_pd *pd = drbd_state_pd(s, at->d, c);
-
-		if (!s->conn[c].allow_remote_read ||
-		    pd->new.disk != DRBD_D_UP_TO_DATE || !pd->current_uuid)
-			continue;
-		if (uuid && !drbd_uuid_equal(pd->current_uuid, uuid))
-			return true;
-		uuid = pd->current_uuid;
-		if (drbd_uuid_equal(uuid, at->dev->current_uuid) &&
-		    disk_gets_other_generation(at))
-			return true;
-	}
-	return false;
-}
-
-/*
- * A node that has missed both the promotion and the new UUID of a lost Primary
- * is still UpToDate until it compares UUIDs with a peer that got them. It must
- * not be promoted in between, even if that peer has been outdated since.
- */
-static bool peer_has_newer_generation(const struct check_ctx *at)
-{
-	const struct drbd_state_pd *pd;
-
-	drbd_state_for_each_pd(at->s, at->d, pd) {
-		if (pd->new.repl == DRBD_R_ESTABLISHED &&
-		    pd->new.disk >= DRBD_D_OUTDATED && pd->has_exposed &&
-		    !drbd_uuid_equal(pd->current_uuid, at->dev->exposed_uuid))
-			return at->dev->new.disk == DRBD_D_UP_TO_DATE;
-	}
-	return false;
-}
-
-/* A Primary or a reader must keep access to UpToDate data. */
-static enum drbd_rv check_data_access(const struct check_ctx *at)
-{
-	bool before = drbd_state_has_good_data(at->s, at->d, DRBD_OLD);
-
-	if (state_promotes(at->s) &&
-	    (exposed_data_ambiguous(at) || peer_has_newer_generation(at)))
-		return DRBD_SS_NO_UP_TO_DATE_DISK;
-
-	if (drbd_state_has_good_data(at->s, at->d, DRBD_NEW))
-		return DRBD_SS_SUCCESS;
-	if (at->s->new.role == DRBD_ROLE_PRIMARY &&
-	    (at->s->old.role != DRBD_ROLE_PRIMARY || before))
-		return DRBD_SS_NO_UP_TO_DATE_DISK;
-	if (at->dev->open && !at->dev->writable && before)
-		return DRBD_SS_NO_UP_TO_DATE_DISK;
-	return DRBD_SS_SUCCESS;
-}
-
-static enum drbd_rv check_quorum(const struct check_ctx *at)
-{
-	if (at->s->new.role != DRBD_ROLE_PRIMARY || at->dev->new.have_quorum ||
-	    (at->s->old.role == DRBD_ROLE_PRIMARY && !at->dev->old.have_quorum))
-		return DRBD_SS_SUCCESS;
-	drbd_quorum_text(at->why->text, DRBD_STATE_TEXT_SIZE, at->dev->new.disk,
-			 &at->dev->quorum_computed);
-	return DRBD_SS_NO_QUORUM;
-}
-
-/* Only one disk of a volume may be Negotiating at a time. */
-static enum drbd_rv check_single_negotiating(const struct check_ctx *at)
-{
-	unsigned int negotiating = at->dev->new.disk == DRBD_D_NEGOTIATING;
-	const struct drbd_state_pd *pd;
-
-	drbd_state_for_each_pd(at->s, at->d, pd)
-		negotiating += pd->new.disk == DRBD_D_NEGOTIATING;
-	return negotiating > 1 ? DRBD_SS_IN_TRANSIENT_STATE : DRBD_SS_SUCCESS;
-}
-
-static bool needs_fencing(const struct check_ctx *at, enum drbd_state_when when)
-{
-	const struct drbd_pd_vals *pd = drbd_state_vals(at->pd, when);
-
-	return drbd_state_vals(at->s, when)->role == DRBD_ROLE_PRIMARY &&
-	       pd->repl < DRBD_R_ESTABLISHED && pd->disk > DRBD_D_OUTDATED;
-}
-
-static enum drbd_rv check_peer_fenced(const struct check_ctx *at)
-{
-	/* A detached disk cannot be outdated; fence it after the disconnect. */
-	if (at->pd->old.disk == DRBD_D_DISKLESS &&
-	    at->conn->new.cstate < DRBD_C_CONNECTED &&
-	    at->s->old.role == DRBD_ROLE_PRIMARY)
-		return DRBD_SS_SUCCESS;
-	if (at->conn->fencing >= DRBD_FENCING_RESOURCE_ONLY &&
-	    needs_fencing(at, DRBD_NEW) && !needs_fencing(at, DRBD_OLD))
-		return DRBD_SS_PRIMARY_NOP;
-	return DRBD_SS_SUCCESS;
-}
-
-static enum drbd_rv check_connected_outdate(const struct check_ctx *at)
-{
-	if (at->dev->old.disk > DRBD_D_OUTDATED &&
-	    at->dev->new.disk == DRBD_D_OUTDATED &&
-	    (!drbd_state_may_be_outdated(at->s, at->d) ||
-	     (drbd_state_conn_is_84(at->conn) &&
-	      at->pd->new.repl == DRBD_R_ESTABLISHED)))
-		return DRBD_SS_CONNECTED_OUTDATES;
-	return DRBD_SS_SUCCESS;
-}
-
-static enum drbd_rv check_verify(const struct check_ctx *at)
-{
-	if (!drbd_repl_is_verify(at->pd->new.repl) ||
-	    drbd_repl_is_verify(at->pd->old.repl))
-		return DRBD_SS_SUCCESS;
-	if (!at->conn->verify_alg)
-		return DRBD_SS_NO_VERIFY_ALG;
-	return at->conn->protocol < 88 ? DRBD_SS_NOT_SUPPORTED :
-					 DRBD_SS_SUCCESS;
-}
-
-static bool repl_starts_sync(enum drbd_repl repl)
-{
-	return repl == DRBD_R_STARTING_SYNC_S || repl == DRBD_R_STARTING_SYNC_T;
-}
-
-static enum drbd_rv check_repl_transition(const struct check_ctx *at)
-{
-	enum drbd_repl old = at->pd->old.repl, new = at->pd->new.repl;
-	bool starts = repl_starts_sync(new) || drbd_repl_is_verify(new);
-
-	if ((drbd_repl_is_source(old) && new == DRBD_R_WF_BITMAP_S) ||
-	    (drbd_repl_is_target(old) && new == DRBD_R_WF_BITMAP_T))
-		return DRBD_SS_RESYNC_RUNNING;
-	if (starts && old != new && old > DRBD_R_ESTABLISHED)
-		return DRBD_SS_RESYNC_RUNNING;
-	if (starts && old < DRBD_R_ESTABLISHED)
-		return DRBD_SS_NEED_CONNECTION;
-	if ((new == DRBD_R_SYNC_SOURCE || new == DRBD_R_SYNC_TARGET) &&
-	    at->conn->old.cstate < DRBD_C_CONNECTED)
-		return DRBD_SS_NEED_CONNECTION;
-	return DRBD_SS_SUCCESS;
-}
-
-/*
- * Don't overwrite good data, possibly the last copy, with known bad data. Both
- * sides check, as each knows its own disk best.
- */
-static enum drbd_rv check_full_sync_source(const struct check_ctx *at)
-{
-	enum drbd_disk source = at->dev->old.disk, target = at->pd->old.disk;
-
-	if (!repl_starts_sync(at->pd->new.repl) ||
-	    at->pd->old.repl == at->pd->new.repl)
-		return DRBD_SS_SUCCESS;
-	/* An 8.4 peer would take the source for UpToDate, whatever it holds. */
-	if (drbd_state_conn_is_84(at->conn) &&
-	    at->dev->new.disk == DRBD_D_INCONSISTENT &&
-	    at->pd->new.disk == DRBD_D_INCONSISTENT)
-		return DRBD_SS_NO_UP_TO_DATE_DISK;
-	if (at->pd->new.repl == DRBD_R_STARTING_SYNC_T)
-		swap(source, target);
-	return target == DRBD_D_UP_TO_DATE && source <= DRBD_D_OUTDATED ?
-	       DRBD_SS_NO_UP_TO_DATE_DISK : DRBD_SS_SUCCESS;
-}
-
-/* A peer configured with "bitmap no" may not attach. */
-static enum drbd_rv check_peer_bitmap(const struct check_ctx *at)
-{
-	if (!at->pd->bitmap && at->pd->old.disk == DRBD_D_DISKLESS &&
-	    at->pd->new.disk > DRBD_D_DISKLESS &&
-	    at->pd->new.disk != DRBD_D_UNKNOWN)
-		return DRBD_SS_ATTACH_NO_BITMAP;
-	return DRBD_SS_SUCCESS;
-}
-
-static enum drbd_rv check_device(struct check_ctx *at)
-{
-	static const check_fn dev_checks[] = {
-		check_disk_in_handshake, check_demote_writers, check_has_disk,
-		check_outdate, check_data_access, check_quorum,
-		check_single_negotiating,
-	};
-	static const check_fn pd_checks[] = {
-		check_peer_fenced, check_connected_outdate, check_verify,
-		check_repl_transition, check_full_sync_source,
-		check_peer_bitmap,
-	};
-	enum drbd_rv rv;
-	unsigned int c, i;
-
-	for (i = 0; i < ARRAY_SIZE(dev_checks); i++) {
-		rv = dev_checks[i](at);
-		if (rv < DRBD_SS_SUCCESS)
-			return rv;
-	}
-	for (c = 0; c < at->s->nconn; c++) {
-		at->conn = &at->s->conn[c];
-		at->pd = drbd_state_pd(at->s, at->d, c);
-		for (i = 0; i < ARRAY_SIZE(pd_checks); i++) {
-			rv = pd_checks[i](at);
-			if (rv < DRBD_SS_SUCCESS)
-				return rv;
-		}
-	}
-	return DRBD_SS_SUCCESS;
-}
-
-/* Apply all rules to a sanitized state; @why may explain a refusal. */
-enum drbd_rv drbd_state_validate(const struct drbd_state_vector *s,
-				 unsigned int flags,
-				 struct drbd_state_reason *why)
-{
-	struct check_ctx at = { .s = s, .flags = flags, .why = why };
-	enum drbd_rv rv = drbd_state_check_hard(s);
-	unsigned int c;
-
-	why->text[0] = '\0';
-	if (rv < DRBD_SS_SUCCESS || (flags & DRBD_CHG_HARD))
-		return rv;
-	rv = check_promotion(s);
-	for (c = 0; rv == DRBD_SS_SUCCESS && c < s->nconn; c++) {
-		/* The receiver is about to connect; the caller has to retry. */
-		if (s->conn[c].old.cstate == DRBD_C_UNCONNECTED &&
-		    s->conn[c].new.cstate == DRBD_C_DISCONNECTING)
-			return DRBD_SS_IN_TRANSIENT_STATE;
-		rv = check_peer_promotion(s, &s->conn[c]);
-	}
-	for (at.d = 0; rv == DRBD_SS_SUCCESS && at.d < s->ndev; at.d++) {
-		at.dev = &s->dev[at.d];
-		rv = check_device(&at);
-	}
-	return rv;
-}
-
-static enum drbd_state_cw_kind
-twopc_for_conn(const struct drbd_state_conn *conn)
-{
-	enum drbd_cstate old = conn->old.cstate, new = conn->new.cstate;
-
-	if (old != DRBD_C_CONNECTED && new == DRBD_C_CONNECTED)
-		return DRBD_CW_CONNECT;
-	if (old == DRBD_C_CONNECTED && new == DRBD_C_DISCONNECTING)
-		return DRBD_CW_DISCONNECT;
-	return DRBD_CW_NONE;
-}
-
-/* An attach is cluster-wide if a peer has a disk and no peer runs 8.4. */
-static bool twopc_for_attach(const struct drbd_state_vector *s, unsigned int d)
-{
-	bool peer_disk = false;
-	unsigned int c;
-
-	for (c = 0; c < s->nconn; c++) {
-		if (s->conn[c].old.cstate != DRBD_C_CONNECTED)
-			continue;
-		if (drbd_state_conn_is_84(&s->conn[c]))
-			return false;
-		if (drbd_state_pd(s, d, c)->old.disk > DRBD_D_DISKLESS)
-			peer_disk = true;
-	}
-	return peer_disk;
-}
-
-static enum drbd_state_cw_kind twopc_for_disk(const struct drbd_state_vector *s,
-					      unsigned int d)
-{
-	enum drbd_disk old = s->dev[d].old.disk, new = s->dev[d].new.disk;
-	const struct drbd_state_pd *pd;
-
-	if (old == DRBD_D_ATTACHING && new == DRBD_D_NEGOTIATING &&
-	    twopc_for_attach(s, d))
-		return DRBD_CW_ATTACH;
-	if (old == new || new != DRBD_D_DETACHING)
-		return DRBD_CW_NONE;
-	drbd_state_for_each_pd(s, d, pd) {
-		if (pd->old.repl >= DRBD_R_ESTABLISHED)
-			return DRBD_CW_DETACH;
-	}
-	return DRBD_CW_NONE;
-}
-
-static bool twopc_for_repl(const struct drbd_state_vector *s, unsigned int d,
-			   unsigned int c, unsigned int flags)
-{
-	enum drbd_repl old = drbd_state_pd(s, d, c)->old.repl;
-	enum drbd_repl new = drbd_state_pd(s, d, c)->new.repl;
-
-	if (repl_starts_sync(new))
-		return old != new && old >= DRBD_R_ESTABLISHED;
-	if (old != DRBD_R_ESTABLISHED)
-		return false;
-	if (new == DRBD_R_WF_BITMAP_S || new == DRBD_R_WF_BITMAP_T)
-		return flags & DRBD_CHG_CLUSTER_WIDE;
-	/* Off while Connected: the volume is being removed. */
-	if (new == DRBD_R_OFF)
-		return s->conn[c].new.cstate == DRBD_C_CONNECTED;
-	return drbd_repl_is_verify(new);
-}
-
-/*
- * Determine whether the request in @s, not yet sanitized, needs a two-phase
- * commit. Empty and resize transactions change no state and are started
- * directly. The caller must only request a bitmap-based resync from peers with
- * protocol 120 or later.
- */
-void drbd_state_cluster_wide(const struct drbd_state_vector *s,
-			     unsigned int flags, struct drbd_state_cw *cw)
-{
-	const unsigned int never = DRBD_CHG_HARD | DRBD_CHG_LOCAL_ONLY |
-				   DRBD_CHG_PREPARE | DRBD_CHG_PREPARED |
-				   DRBD_CHG_OWN_TWOPC;
-	unsigned int c, d;
-
-	cw->kind = DRBD_CW_NONE;
-	cw->volume = DRBD_NO_VOLUME;
-	cw->target = DRBD_NO_NODE;
-	if (flags & never)
-		return;
-	if (s->old.role != s->new.role) {
-		cw->kind = state_promotes(s) ? DRBD_CW_PROMOTE : DRBD_CW_DEMOTE;
-		return;
-	}
-	for (c = 0; c < s->nconn; c++) {
-		cw->kind = twopc_for_conn(&s->conn[c]);
-		if (cw->kind) {
-			cw->target = s->conn[c].node_id;
-			return;
-		}
-	}
-	for (d = 0; !cw->kind && d < s->ndev; d++) {
-		cw->kind = twopc_for_disk(s, d);
-		for (c = 0; !cw->kind && c < s->nconn; c++) {
-			if (twopc_for_repl(s, d, c, flags)) {
-				cw->kind = DRBD_CW_REPL;
-				cw->target = s->conn[c].node_id;
-			}
-		}
-		if (cw->kind)
-			cw->volume = s->dev[d].volume;
-	}
 }

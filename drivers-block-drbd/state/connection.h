@@ -274,6 +274,7 @@ struct drbd_recheck {
 	struct drbd_rs *rs;	/* the request in progress, or NULL */
 	u64 bit;		/* next bit; DRBD_BM_NONE after the end */
 	unsigned long due;	/* time of the next request, in jiffies */
+	unsigned long began;	/* @due for the first request of this pass */
 	bool again;		/* a block was skipped: busy, or no memory */
 	bool differs;		/* a marked block was found to differ */
 	bool unsettled;		/* a read has failed or differed in this pass */
@@ -522,6 +523,9 @@ struct drbd_connection {
  * @told_disk: our disk state in the last P_STATE, set before that is sent;
  *   written under @state_mutex instead
  * @sent_disk: the same, but set once no write can overtake the P_STATE
+ * @up_to_date_until: until then, in jiffies, the peer may take our disk for
+ *   UpToDate, as a later P_STATE can be in transit; set under @state_mutex
+ *   instead
  * @told_primary: the last P_STATE sent said that we are Primary; under
  *   @state_mutex instead
  * @sizes_primary: @told_primary when the last P_SIZES was sent
@@ -558,6 +562,7 @@ struct drbd_connection {
  *   handshake
  * @notified: handshake: the DRBD_HS_* notices whose helpers have run since the
  *   connection was last Connected or StandAlone
+ * @unused_since: handshake: jiffies when @notified got DRBD_HS_MAYBE_UNUSED
  * @logged: resync strategy last logged
  * @hs_disk: handshake: the peer's disk state to apply on commit
  * @hs: handshake: result of the UUID comparison
@@ -586,6 +591,7 @@ struct drbd_peer_device {
 	bool attach_untold;
 	enum drbd_disk told_disk;
 	enum drbd_disk sent_disk;
+	u64 up_to_date_until;
 	bool told_primary;
 	bool sizes_primary;
 	struct drbd_got_stable_queue questions;
@@ -615,6 +621,7 @@ struct drbd_peer_device {
 	bool hs_outdate;
 	bool hs_superseded;
 	unsigned int notified;
+	unsigned long unused_since;
 	enum drbd_strategy logged;
 	enum drbd_disk hs_disk;
 	struct drbd_handshake_result hs;

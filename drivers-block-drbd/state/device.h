@@ -98,6 +98,11 @@ struct drbd_read_counters {
  * @releasing: @backing is NULL, but its block devices are still open [S]
  * @attached: time of the attach, in jiffies
  * @discard_my_data: parameter of that attach; applies only while Negotiating
+ * @discarded: the generation that a connect with discard-my-data gave up [S]
+ * @preferred: the generation that it was given up for [S]
+ * @discarded_for: mask of the peer that won. It is cleared by a promotion, by
+ *	another connect command, once the disk is better than Outdated, and if
+ *	that peer returns without @preferred. [S]
  * @works: state changes whose deferred effects still need @backing [S]
  * @openers: open count; written under &drbd_resource.open and [S]
  * @writable: opened for writing, or written to, since @openers was last zero;
@@ -222,6 +227,9 @@ struct drbd_device {
 	bool releasing;
 	u64 attached;
 	bool discard_my_data;
+	u64 discarded;
+	u64 preferred;
+	u64 discarded_for;
 	unsigned int works;
 	unsigned int openers;
 	bool writable;

@@ -142,12 +142,12 @@ static bool lost_sync_target(const struct drbd_state_pd *pd)
 
 /*
  * With on-io-error pass_on, the peer may fail to record that its disk has
- * become Inconsistent. This is not such an error if the peer reports a paused
- * resync: it has become the sync target of a third node.
+ * become Inconsistent. This is not such an error if the peer is our sync
+ * target, or that of a third node, which it reports as a paused resync.
  */
 static bool peer_passed_on_error(const struct drbd_state_pd *pd)
 {
-	return pd->old.repl == DRBD_R_ESTABLISHED &&
+	return pd->old.repl == DRBD_R_ESTABLISHED && !pd->is_target &&
 	       pd->new.repl == DRBD_R_ESTABLISHED &&
 	       pd->old.disk == DRBD_D_UP_TO_DATE &&
 	       pd->new.disk == DRBD_D_INCONSISTENT && !pd->new.resync_susp_peer;
@@ -1226,7 +1226,7 @@ static bool must_rotate_uuid_now(const struct after_ctx *at)
 	drbd_state_for_each_pd(at->s, at->d, pd) {
 		if (pd->old.disk == DRBD_D_UP_TO_DATE &&
 		    (pd->new.disk <= DRBD_D_FAILED ||
-		     pd->new.disk == DRBD_D_INCONSISTENT))
+		     (pd->new.disk == DRBD_D_INCONSISTENT && !pd->is_target)))
 			return true;
 	}
 	return false;

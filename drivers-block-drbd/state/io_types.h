@@ -105,7 +105,7 @@ enum drbd_request_event {
 	DRBD_REQ_EV_GENERATION_CONFIRMED,
 	/* retry as a new request, before it was submitted */
 	DRBD_REQ_EV_POSTPONE,
-	/* a concurrent write of an 8.4 Primary overwrites it; repeat it */
+	/* a resync or an 8.4 Primary may have overwritten it; repeat it */
 	DRBD_REQ_EV_REPEAT,
 	DRBD_REQ_EV_SUBMITTED,		/* handed to the disk and all peers */
 	DRBD_REQ_EV_OLDER_SETTLED,	/* the previous write is settled */

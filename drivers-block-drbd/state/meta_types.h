@@ -131,6 +131,13 @@ struct drbd_exposed_uuid {
 	u64 followed;
 	/* the nodes that @followed left behind, until they send UUIDs */
 	u64 followed_weak;
+	/* mask of the disks that were to get the UUID last created here */
+	u64 newest_to;
+	/*
+	 * That UUID, to go back to. Cleared if two nodes connect while it is
+	 * exposed, or if it is replaced by one that is meant for other disks.
+	 */
+	u64 crossed;
 	/* by node id, a predecessor to send in the handshake instead, or 0 */
 	u64 offers[DRBD_NODES];
 	bool had_quorum;	/* at any time since the device was created */
@@ -229,6 +236,11 @@ struct drbd_uuids {
 	 * have it, so it enters the history with the next @current_uuid
 	 */
 	u64 abandoned;
+	/*
+	 * invalidated after a crash as Primary; it has not met a disk or a
+	 * Primary since, so it has no part in a generation after @current_uuid
+	 */
+	bool invalidated;
 	/* node whose rotation led to @current_uuid, for ties; 0 if unknown */
 	int creator;
 	int self;		/* local node id */

@@ -22,7 +22,7 @@ struct drbd_flush_round {
 	u64 dagtag;	/* position that peer acks have to reach */
 	/* mask of the nodes to which nothing was sent for this round yet */
 	u64 owed;
-	/* the reply to the target itself has been deferred */
+	/* deferred, as this node is in WFBitMapS towards the target */
 	bool held;
 };
 

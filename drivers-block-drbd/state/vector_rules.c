@@ -267,13 +267,23 @@ bool drbd_state_peer_is_primary(const struct drbd_state_vector *s)
  * Its fence-peer helper may have outdated our disks. keep_disk_fenced() need no
  * longer enforce that, so they may ask the other peers for a resync. Any other
  * peer may have fenced us too, for a promotion or before our restart. That ends
- * once all peers are connected, and none is Primary.
+ * once all peers are connected, and none is Primary. It also ends when a second
+ * Primary connects, as only a resync can make the disks UpToDate then.
  */
 bool drbd_state_fencer_returns(const struct drbd_state_vector *s)
 {
 	bool returns = false, fencing = false, all = true;
+	bool had_primary = false, new_primary = false;
 	unsigned int c;
 
+	for (c = 0; c < s->nconn; c++) {
+		if (s->conn[c].old.peer_role == DRBD_ROLE_PRIMARY)
+			had_primary = true;
+		else if (s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY)
+			new_primary = true;
+	}
+	if (had_primary && new_primary)
+		return true;
 	for (c = 0; c < s->nconn; c++) {
 		const struct drbd_state_conn *conn = &s->conn[c];
 
@@ -450,9 +460,9 @@ bool drbd_state_device_stable(const struct drbd_state_vector *s, unsigned int d,
 }
 
 /*
- * Are writes replicated to this peer with their data? That includes a target
- * that has asked for them during the bitmap exchange: it may finish its resync
- * even before this node has become SyncSource.
+ * Are writes replicated to this peer with their data? In WFBitMapS, only if the
+ * target has asked for them, or has chosen to always get them. It may finish a
+ * resync even before this node has become SyncSource.
  */
 bool drbd_state_replicates(const struct drbd_pd_vals *pd)
 {
@@ -666,6 +676,24 @@ bool drbd_state_misses_primary(const struct drbd_state_vector *s,
 			return s->weak;
 	}
 	return s->weak && drbd_state_peer_is_primary(s);
+}
+
+/*
+ * Does it take a resync to make the Outdated disk UpToDate? A Primary that is
+ * already connected leaves it out of writes until our P_STATE arrives, so equal
+ * UUIDs prove nothing. An 8.4 peer cannot be asked for such a resync.
+ */
+bool drbd_state_needs_resync(const struct drbd_state_vector *s, unsigned int d)
+{
+	unsigned int c;
+
+	for (c = 0; c < s->nconn; c++) {
+		if (s->conn[c].old.peer_role == DRBD_ROLE_PRIMARY &&
+		    s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY &&
+		    !drbd_state_conn_is_84(&s->conn[c]))
+			return s->dev[d].old.disk == DRBD_D_OUTDATED;
+	}
+	return false;
 }
 
 /* Is it known that no other member has good data on device @d? */
@@ -895,6 +923,27 @@ bool drbd_state_report_is_stale(const struct drbd_state_vector *s,
 		return false;
 	return drbd_state_conn_is_84(&s->conn[c]) ||
 	       drbd_repl_is_target(prev_repl);
+}
+
+/*
+ * Peer @c reports that it has become UpToDate without a resync. Has this
+ * Primary started a generation without it meanwhile? A peer with this driver
+ * outdates its disk again when it gets the new UUID. For a diskless node, see
+ * distrust_peer().
+ */
+bool drbd_state_upgrade_is_stale(const struct drbd_state_vector *s,
+				 unsigned int d, unsigned int c)
+{
+	const struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
+
+	return s->old.role == DRBD_ROLE_PRIMARY &&
+	       s->dev[d].old.disk >= DRBD_D_INCONSISTENT &&
+	       drbd_state_has_good_data(s, d, DRBD_OLD) &&
+	       !drbd_state_conn_is_84(&s->conn[c]) &&
+	       pd->old.repl == DRBD_R_ESTABLISHED &&
+	       (pd->old.disk == DRBD_D_OUTDATED ||
+		pd->old.disk == DRBD_D_CONSISTENT) &&
+	       !drbd_uuid_equal(pd->current_uuid, s->dev[d].exposed_uuid);
 }
 
 /*

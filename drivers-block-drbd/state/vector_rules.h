@@ -244,6 +244,11 @@ struct drbd_state_pd {
 	bool lags;
 	/* the peer has the exposed data generation or a descendant of it */
 	bool has_exposed;
+	/*
+	 * the peer reports that it is our sync target, while we are still
+	 * Established; it goes first in the resync after a resize
+	 */
+	bool is_target;
 };
 
 /* State vector of a resource */
@@ -363,6 +368,7 @@ bool drbd_state_outdated_by_resize(const struct drbd_state_dev *dev,
 void drbd_state_outdate_weak_disks(struct drbd_state_vector *s);
 bool drbd_state_misses_primary(const struct drbd_state_vector *s,
 			       unsigned int d);
+bool drbd_state_needs_resync(const struct drbd_state_vector *s, unsigned int d);
 bool drbd_state_lost_primary(const struct drbd_state_conn *conn,
 			     unsigned int flags);
 bool drbd_state_has_newest_data(const struct drbd_state_vector *s,
@@ -385,6 +391,8 @@ void drbd_state_to_wire(const struct drbd_state_vector *s, unsigned int d,
 bool drbd_state_report_is_stale(const struct drbd_state_vector *s,
 				unsigned int d, unsigned int c, u8 prev_repl,
 				u8 repl, enum drbd_disk disk);
+bool drbd_state_upgrade_is_stale(const struct drbd_state_vector *s,
+				 unsigned int d, unsigned int c);
 u64 drbd_up_to_date_nodes(const struct drbd_state_vector *s, unsigned int d,
 			  u64 clean, bool fence);
 

@@ -611,7 +611,8 @@ static bool refuses_crashed_primary(const struct node *n)
 
 /*
  * A Primary has crashed with a UUID that its peer never got, and the configuration does not let it go back. Until its successor @n
- * has had a request, it "counts as newer instead, and may not connect until the new one is demoted".
+ * has had a request, it "counts as newer instead, and may not connect until the new one is demoted". It outdates its disk if it
+ * reaches @n through a third node meanwhile.
  */
 bool judge_must_demote(const struct node *n)
 {
@@ -624,7 +625,9 @@ bool judge_must_demote(const struct node *n)
 		return false;
 	for_each_id(peer, n->view.standalone)
 		for_each_volume(v)
-			if (!n->life->used[v] && good(n, v) && good(world.node[peer], v) &&
+			if (!n->life->used[v] && good(n, v) &&
+			    (good(world.node[peer], v) ||
+			     (unsent_uuid & 1U << peer && world.node[peer]->view.vol[v].disk == DRBD_D_OUTDATED)) &&
 			    !drbd_uuid_equal(uuids_of(n, v)->current_uuid, uuids_of(world.node[peer], v)->current_uuid))
 				return true;
 	return false;

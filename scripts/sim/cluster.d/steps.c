@@ -521,7 +521,8 @@ static void do_resume(struct life *life, struct step *s)
 static void do_connect(struct life *life, struct step *s)
 {
 	if (life->configured)
-		ADMIN(life, NONE, s->peer->id, connect, &(struct drbd_connect_parms){ .tentative = flag(s, "tentative") });
+		ADMIN(life, NONE, s->peer->id, connect,
+		      &(struct drbd_connect_parms){ .tentative = flag(s, "tentative"), .discard_my_data = flag(s, "discard") });
 }
 
 static void do_disconnect(struct life *life, struct step *s)
@@ -1019,7 +1020,7 @@ static const struct verb verbs[] = {
 	{ "secondary-busy", "N", "without closing; fail unless that is refused at once", .command = do_secondary_busy },
 	{ "up", "N", "drbdadm adjust", .command = do_up },
 	{ "down", "N", "", .command = do_down },
-	{ "connect", "Np [tentative]", "", .command = do_connect },
+	{ "connect", "Np [tentative] [discard]", "discard: --discard-my-data", .command = do_connect },
 	{ "disconnect", "Np [force]", "", .command = do_disconnect },
 	{ "add-twice", "N#", "two new-peer at once for an unlinked node, then del-peer", .command = do_add_twice },
 	{ "add-peer", "N#", "new-peer for an unused node id, and del-peer after 3 s", .command = do_add_peer },
@@ -1325,6 +1326,16 @@ static const char *why_not_discarded(void)
 	return NULL;
 }
 
+/* Until the handlers of the old connection have ended, connect is refused. They may still report the same split brain. */
+static const char *why_not_apart(void)
+{
+	judge_observe();
+	world.split_brain = false;
+	if (winner->view.standalone & BIT(victim->id) && victim->view.standalone & BIT(winner->id))
+		return NULL;
+	return UNREST("disconnect does not end in StandAlone", "n%d and n%d", victim->id, winner->id);
+}
+
 /* As split-brain.rst says. Returns false if that is not the simple case of two disks. */
 static bool resolve_split_brain(void)
 {
@@ -1357,6 +1368,9 @@ static bool resolve_split_brain(void)
 	for_each_volume(v)
 		if (winner->view.vol[v].disk != DRBD_D_UP_TO_DATE || victim->view.vol[v].disk < DRBD_D_INCONSISTENT)
 			return false;
+	why = wait_for(why_not_apart, 60 * SEC);
+	if (why)
+		unrest_failure(why, "after a split brain");
 	judge_discard();
 	job_start(victim->life, "connect", discard_job, winner);
 	job_start(winner->life, "connect", connect_job, victim);

@@ -1,0 +1,409 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* Comparing the UUIDs of a volume with those of a peer */
+
+#include "../io/io.h"
+#include "../meta/meta.h"
+#include "../net/net.h"
+#include "../resync/exchange_rules.h"
+#include "../resync/resync_rules.h"
+#include "../state/log.h"
+#include "cluster.h"
+
+/* Add to @env the UUIDs that were last received from disconnected peers. */
+void drbd_add_last_peer_uuids(struct drbd_device *dev,
+			      struct drbd_uuid_env *env)
+{
+	struct drbd_peer_device *pd;
+	int node;
+
+	lockdep_assert_held(&dev->res->st.lock);
+	for (node = 0; node < DRBD_NODES; node++) {
+		pd = drbd_device_peer(dev, node);
+		if (pd)
+			env->peer[node].uuids = &pd->uuids;
+	}
+}
+
+bool drbd_handshake_is_dry_run(const struct drbd_connection *conn)
+{
+	return test_bit(DRBD_CONN_TENTATIVE, &conn->flags) ||
+	       test_bit(DRBD_CONN_PEER_TENTATIVE, &conn->flags);
+}
+
+static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
+					struct drbd_handshake *h)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_connection *conn = pd->conn;
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_uuid_env env;
+	int c = drbd_states_conn(st, conn->node_id);
+	int d = drbd_states_dev(st, dev->volume);
+	int i;
+
+	memset(h, 0, sizeof(*h));
+	drbd_volume_uuid_env(dev, &env);
+	h->c = (struct drbd_uuid_compare_input) {
+		.ids = &dev->uuids,
+		.view = &pd->uuids,
+		.peer = conn->node_id,
+		.proto = conn->link.version,
+		.wire_protocol = 'A' + conn->conf.wire_protocol - DRBD_PROTOCOL_A,
+		.resolve_conflicts = test_bit(DRBD_TRANSPORT_TIEBREAKER,
+					      &conn->transport->flags),
+		.connecting = st->s.conn[c].old.cstate < DRBD_C_CONNECTED,
+		.sent = pd->told_valid,
+		.flags = d < 0 ? 0 : drbd_volume_uuid_flags(pd),
+		.comm = pd->told,
+		.missed = pd->missed,
+	};
+	h->c.self = drbd_uuid_to_send(&dev->uuids, &env, conn->node_id,
+				      &h->c.flags);
+	if (drbd_uuid_stable(&env))
+		h->c.flags |= DRBD_UUID_FLAG_STABLE;
+	h->c.flags |=
+		pd->told.flags &
+		(DRBD_UUID_FLAG_HAS_UNALLOC | DRBD_UUID_UNALLOC_NODE |
+		 DRBD_UUID_FLAG_RESYNC | DRBD_UUID_FLAG_GOT_STABLE |
+		 DRBD_UUID_FLAG_DISKLESS_PRIMARY | DRBD_UUID_FLAG_NEW_DATAGEN);
+	h->sb = (struct drbd_split_brain) {
+		.policy = { conn->conf.after_sb_0p, conn->conf.after_sb_1p,
+			    conn->conf.after_sb_2p },
+		.always = conn->conf.always_asbp,
+		.quorum = st->s.quorum_on,
+		.quorate = d >= 0 && st->s.dev[d].old.have_quorum,
+		.peer_quorate = pd->state.quorum,
+	};
+	h->lost = pd->lost;
+	h->rr_conflict = conn->conf.rr_conflict;
+	h->role = st->s.old.role;
+	h->peer_role = pd->state.role;
+	/* Use the state we sent, so that both sides decide alike. */
+	h->disk = drbd_uuid_negotiated_disk(pd->told_disk, pd->told.flags);
+	/* Stays Negotiating: a Primary's attaching disk may become a target. */
+	h->own_disk = pd->told_disk;
+	h->peer_disk =
+		drbd_uuid_negotiated_disk(pd->state.disk, pd->uuids.flags);
+	h->stable = drbd_uuid_stable(&env);
+	h->peer_lags = drbd_peer_lags_exposed(pd);
+	h->peer_forks = drbd_uuid_peer_forks(&dev->uuids, &env, &pd->uuids,
+					     h->peer_role == DRBD_ROLE_PRIMARY);
+	h->last_disk = drbd_uuid_last_disk(&env);
+	h->dry_run = h->c.connecting && drbd_handshake_is_dry_run(conn);
+	h->two_primaries = conn->conf.two_primaries;
+	h->stonith = st->s.conn[c].fencing == DRBD_FENCING_RESOURCE_AND_STONITH;
+	h->weak_quorum = d >= 0 && 2 * st->s.dev[d].quorum_computed.quorum_at <=
+				   st->s.dev[d].quorum_computed.voters;
+	h->other_source = DRBD_NO_NODE;
+	for (i = 0; i < DRBD_NODES; i++) {
+		if (i != conn->node_id && env.peer[i].configured &&
+		    drbd_repl_is_target(env.peer[i].repl))
+			h->other_source = i;
+	}
+	h->partial = drbd_bm_partial_nodes(dev);
+	drbd_add_last_peer_uuids(dev, &env);
+	h->peer_left_behind = drbd_uuid_left_behind(&env, conn->node_id,
+						    pd->uuids.current_uuid);
+	drbd_check_revert_timeouts(pd, h);
+}
+
+/* Log the notices of a comparison and run their helpers. */
+static void drbd_handshake_handle_notices(struct drbd_peer_device *pd,
+					  unsigned int notices)
+{
+	if (notices & DRBD_HS_BAD_POLICY)
+		drbd_err(pd, "after-sb policy is invalid for these roles\n");
+	if (notices & DRBD_HS_REVERTING)
+		drbd_warn(pd, "going back to older data\n");
+	if (notices & DRBD_HS_NOT_REVERTING)
+		drbd_warn(pd, "ignoring discard-my-data\n");
+	if (notices & DRBD_HS_NO_SOURCE)
+		drbd_err(pd, "a resync is needed, but both disks are Inconsistent\n");
+	if (notices & DRBD_HS_MAYBE_UNUSED &&
+	    !drbd_handshake_log_suppressed(pd->conn))
+		drbd_warn(pd, "one generation may be unused; waiting for all nodes to compare\n");
+	if (notices & DRBD_HS_STALE_PEER &&
+	    !drbd_handshake_log_suppressed(pd->conn))
+		drbd_warn(pd, "an absent node has newer data; not making up a quorum\n");
+	if (notices & DRBD_HS_SPLIT_BRAIN)
+		drbd_err(pd, "split brain, not resolved: disconnecting\n");
+	drbd_run_handshake_helpers(pd, notices);
+}
+
+static void drbd_log_uuid_decision(struct drbd_peer_device *pd,
+				   const struct drbd_handshake *h,
+				   const struct drbd_uuid_decision *d)
+{
+	if (drbd_handshake_log_suppressed(pd->conn) &&
+	    d->strategy == pd->logged)
+		return;
+	pd->logged = d->strategy;
+	drbd_info(pd, "%s by rule %s; self %016llX, peer %016llX\n",
+		  drbd_strategy_name(d->strategy), drbd_rule_name(d->rule),
+		  h->c.self, pd->uuids.current_uuid);
+	if (h->dry_run)
+		drbd_info(pd, "dry-run connect: not applying this, disconnecting\n");
+}
+
+/*
+ * Compare UUIDs, log the result and call helpers; may sleep. @attach: a disk is
+ * being attached while Connected.
+ * It is also set when a connected 8.4 peer is compared again.
+ */
+void drbd_handshake_compare(struct drbd_peer_device *pd, bool attach,
+			    struct drbd_handshake_result *r)
+{
+	struct drbd_device *dev = pd->dev;
+	unsigned int notices = 0;
+	struct drbd_handshake *h;
+	bool demoted;
+	u64 exposed;
+
+	h = kmalloc_obj(*h, GFP_NOIO | __GFP_NOFAIL);
+	spin_lock_irq(&dev->res->st.lock);
+	drbd_handshake_init_compare(pd, h);
+	h->attach = attach;
+	/* The peer decides by what we sent, and an attach is not retried. */
+	if ((attach || drbd_conn_is_84(pd->conn)) && pd->told_valid &&
+	    !pd->attach_untold) {
+		h->c.self = pd->told.current_uuid;
+		h->c.flags = pd->told.flags;
+	}
+	drbd_uuid_handshake(h, r);
+	if (r->outcome == DRBD_OUTCOME_DEMOTE) {
+		/* A split brain; the flags that a demotion changes are moot. */
+		notices = r->notices;
+		spin_unlock_irq(&dev->res->st.lock);
+		demoted = h->dry_run ||
+			  drbd_demote_local(dev->res, false) >= DRBD_SS_SUCCESS;
+		spin_lock_irq(&dev->res->st.lock);
+		/* A dry run only pretends to demote. */
+		if (h->dry_run)
+			h->role = DRBD_ROLE_SECONDARY;
+		else
+			drbd_handshake_init_compare(pd, h);
+		h->attach = attach;
+		h->demotion = demoted ? DRBD_DEMOTION_DONE :
+					DRBD_DEMOTION_FAILED;
+		drbd_uuid_handshake(h, r);
+	}
+	exposed = dev->uuids.exposed;
+	if (r->d.fix && !h->dry_run)
+		drbd_uuid_compare_fix(&dev->uuids, &pd->uuids,
+				      pd->conn->node_id, r->d.fix,
+				      dev->res->dagtag.now);
+	/* An attaching disk does not hold the data that this node exposes. */
+	if (attach && r->d.fix == DRBD_FIX_REVERT_SELF) {
+		dev->uuids.exposed = exposed;
+		dev->md_dirty = true;
+		drbd_warn(dev, "reverted an unused current UUID; attach again\n");
+	}
+	spin_unlock_irq(&dev->res->st.lock);
+	drbd_log_uuid_decision(pd, h, &r->d);
+	kfree(h);
+	drbd_handshake_handle_notices(pd, notices | r->notices);
+}
+
+/* Dry run of drbd_handshake_compare() for a Negotiating local disk */
+bool drbd_handshake_refuses_attach(struct drbd_peer_device *pd)
+{
+	struct drbd_handshake *h __free(kfree) =
+		kmalloc_obj(*h, GFP_NOIO | __GFP_NOFAIL);
+	struct drbd_handshake_result r;
+
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	if (!drbd_pd_state(pd))
+		return false;
+	drbd_handshake_init_compare(pd, h);
+	h->attach = true;
+	drbd_uuid_handshake(h, &r);
+	return r.outcome == DRBD_OUTCOME_DISCONNECT;
+}
+
+/* Strategy by the UUIDs alone, which must be valid; @h is scratch space. */
+enum drbd_strategy drbd_handshake_strategy(struct drbd_peer_device *pd,
+					   struct drbd_handshake *h)
+{
+	struct drbd_uuid_decision d;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	drbd_handshake_init_compare(pd, h);
+	drbd_uuid_compare(&h->c, &d);
+	return d.strategy;
+}
+
+/* Did the peer send its UUIDs before it learned of a new current UUID? */
+static noinline_for_stack bool drbd_uuids_crossed(struct drbd_peer_device *pd)
+{
+	const struct drbd_uuids *ids = &pd->dev->uuids;
+	int node = pd->conn->node_id;
+	struct drbd_uuid_env env;
+
+	drbd_volume_uuid_env(pd->dev, &env);
+	if (!env.peer[node].uuids)
+		return false;
+	/* The peer will adopt the new UUID that is on its way. */
+	if ((pd->dev->generating || pd->uuids.flags & DRBD_UUID_FLAG_STABLE ||
+	     pd->told.flags & DRBD_UUID_FLAG_NEW_DATAGEN) &&
+	    env.disk == DRBD_D_UP_TO_DATE && env.peer[node].disk == env.disk &&
+	    drbd_uuid_report_pending(ids, &env, node))
+		return true;
+	return drbd_uuid_crossed_promotion(ids, &env, node);
+}
+
+/* Compare UUIDs with a connected peer, and start a resync if needed. */
+void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_handshake_result todo;
+	struct drbd_compare_now r = {};
+	struct drbd_state_pd *sp;
+	struct drbd_handshake *h __free(kfree) =
+		kmalloc_obj(*h, GFP_NOIO | __GFP_NOFAIL);
+	struct drbd_change chg;
+	bool considered;
+	int c, d;
+
+	guard(mutex)(&pd->compare);
+	spin_lock_irq(&st->lock);
+	c = drbd_states_conn(st, pd->conn->node_id);
+	d = drbd_states_dev(st, dev->volume);
+	if (c < 0 || d < 0 || !pd->uuids_valid ||
+	    st->s.dev[d].old.disk < DRBD_D_INCONSISTENT ||
+	    st->s.conn[c].old.cstate != DRBD_C_CONNECTED ||
+	    drbd_state_pd(&st->s, d, c)->old.disk < DRBD_D_INCONSISTENT ||
+	    drbd_uuids_crossed(pd)) {
+		spin_unlock_irq(&st->lock);
+		return;
+	}
+	sp = drbd_state_pd(&st->s, d, c);
+	drbd_handshake_init_compare(pd, h);
+	h->disk = st->s.dev[d].old.disk;
+	drbd_uuid_rewind_to_sent(&pd->questions, kind, h);
+	h->peer_disk = sp->old.disk;
+	h->peer_role = st->s.conn[c].old.peer_role;
+	drbd_uuid_compare_now(h, kind, &r);
+	/*
+	 * In a split brain, the peer would wait or ask forever. Reconnect, so
+	 * that the handshake reports it. Next to a Primary, the handshake would
+	 * only be retried, so reconnect only if the peer waits for our bitmap.
+	 */
+	if (kind == DRBD_COMPARE_REQUESTED &&
+	    (pd->last_conn == DRBD_R_WF_BITMAP_T ||
+	     (h->stable && h->role == DRBD_ROLE_SECONDARY &&
+	      pd->uuids.flags & DRBD_UUID_FLAG_STABLE)) &&
+	    sp->old.repl == DRBD_R_ESTABLISHED &&
+	    !drbd_strategy_determined(r.d.strategy))
+		r.reconnect = true;
+	/*
+	 * Leave the bitmap alone in a resync, as the peer is only told of newly
+	 * set bits, and while the peer's is coming in, which will start one.
+	 */
+	if (sp->old.repl != DRBD_R_ESTABLISHED &&
+	    drbd_resync_must_repeat(sp->old.repl, r.repl))
+		pd->resync.again = r.repl;
+	if (sp->old.repl != DRBD_R_ESTABLISHED || READ_ONCE(pd->resync.rx_open))
+		r.repl = DRBD_R_OFF;
+	considered = pd->consider_resync && r.repl != DRBD_R_OFF;
+	pd->consider_resync &= !considered;	/* compare only once */
+	if (r.d.fix)
+		drbd_uuid_compare_fix(&dev->uuids, &pd->uuids,
+				      pd->conn->node_id, r.d.fix,
+				      dev->res->dagtag.now);
+	if (r.discharge && sp->old.reconcile_owed) {
+		sp->old.reconcile_owed = false;
+		drbd_state_begin(&st->s);
+		if (!drbd_state_hold_active(&st->s))
+			drbd_cluster_queue_empty_twopc(dev->res);
+	}
+	spin_unlock_irq(&st->lock);
+	if (r.reconnect)
+		drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
+	if (!r.take_disk && r.repl == DRBD_R_OFF)
+		return;
+	drbd_log_uuid_decision(pd, h, &r.d);
+	todo = (struct drbd_handshake_result) { .d = r.d, .bitmap = r.bitmap };
+	if (!r.take_disk)
+		drbd_bm_apply_handshake(pd, &todo);
+	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "compare-uuids";
+	d = drbd_states_dev(st, dev->volume);
+	sp = drbd_pd_state(pd);
+	/* Don't undo fencing: the peer may be fenced too by now. */
+	if (sp && r.take_disk && !dev->outdated &&
+	    sp->old.disk == h->peer_disk && st->s.dev[d].old.disk == h->disk &&
+	    !drbd_state_misses_primary(&st->s, d) &&
+	    !drbd_state_needs_resync(&st->s, d))
+		st->s.dev[d].new.disk = sp->old.disk;
+	else if (sp && !r.take_disk && sp->old.repl == DRBD_R_ESTABLISHED)
+		sp->new.repl = r.repl;
+	if (drbd_change_end(&chg) < DRBD_SS_SUCCESS && considered) {
+		guard(spinlock_irq)(&st->lock);
+		pd->consider_resync = pd->uuids_valid;
+	}
+}
+
+/* The disk lacks the generation of a diskless Primary: resync from a peer. */
+void drbd_find_sync_source(struct drbd_device *dev)
+{
+	struct drbd_handshake *h __free(kfree) =
+		kmalloc_obj(*h, GFP_NOIO | __GFP_NOFAIL);
+	struct drbd_states *st = &dev->res->st;
+	enum drbd_strategy best = DRBD_UNRELATED_DATA;
+	struct drbd_peer_device *pd, *from = NULL;
+	struct drbd_uuid_decision with;
+	struct drbd_uuid_env env;
+	struct drbd_change chg;
+	enum drbd_repl repl;
+	bool may_upgrade;
+	int d, n;
+
+	spin_lock_irq(&st->lock);
+	drbd_volume_uuid_env(dev, &env);
+	for (n = 0; env.disk >= DRBD_D_INCONSISTENT && n < DRBD_NODES; n++) {
+		pd = drbd_device_peer(dev, n);
+		if (!pd || !pd->uuids_valid ||
+		    !drbd_uuid_connected(&env.peer[n]) ||
+		    env.peer[n].disk != DRBD_D_UP_TO_DATE)
+			continue;
+		drbd_handshake_init_compare(pd, h);
+		drbd_uuid_compare(&h->c, &with);
+		drbd_uuid_disk_override(&h->c, env.disk, DRBD_D_UP_TO_DATE,
+					&with);
+		if (drbd_strategy_preference(with.strategy) >
+		    drbd_strategy_preference(best) ||
+		    (from && with.strategy == best &&
+		     pd->uuids.dirty_bits < from->uuids.dirty_bits)) {
+			best = with.strategy;
+			from = pd;
+		}
+	}
+	if (from && !kref_get_unless_zero(&from->refs))
+		from = NULL;
+	d = drbd_states_dev(st, dev->volume);
+	if (d >= 0)
+		st->s.dev[d].old.try_resync_from = DRBD_NO_NODE;
+	may_upgrade = drbd_uuid_may_upgrade_disk(&dev->uuids, &env);
+	spin_unlock_irq(&st->lock);
+	if (!from)
+		return;
+	repl = env.peer[from->conn->node_id].repl;
+	if (best == DRBD_NO_SYNC && may_upgrade) {
+		drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+		chg.cause = "compare-uuids";
+		d = drbd_states_dev(st, dev->volume);
+		/* An Outdated disk may lack writes despite these UUIDs. */
+		if (d >= 0 && st->s.dev[d].old.disk == DRBD_D_CONSISTENT)
+			st->s.dev[d].new.disk = DRBD_D_UP_TO_DATE;
+		drbd_change_end(&chg);
+	} else if (best != DRBD_NO_SYNC && repl != DRBD_R_WF_BITMAP_T &&
+		   (!drbd_repl_is_target(repl) ||
+		    READ_ONCE(from->resync.unstable))) {
+		drbd_send_uuids(from, DRBD_UUID_FLAG_RESYNC |
+					      DRBD_UUID_FLAG_DISKLESS_PRIMARY);
+		drbd_compare_now(from, DRBD_COMPARE_DISKLESS_PRIMARY);
+	}
+	drbd_peer_device_put(from);
+}
