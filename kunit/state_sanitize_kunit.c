@@ -284,6 +284,10 @@ static const struct rule_row rule_rows[] = {
 	  "p0.pdsk=UpToDate", 0, "p0.pdsk=Consistent" },
 	{ "diskless, other data: no good disk has the unused UUID", 1, "role=Pri exposed=0x7770\n"
 	  "disk=Inconsistent p0.pdsk=Outdated", "p0.pdsk=UpToDate", 0, "" },
+	{ "diskless, other data: the other Primary ends a resync", 2, "role=Pri disk=Diskless\n"
+	  "c0.peer=Pri p0.pdsk=Inconsistent p0.peer_uuid=0x2000", "p0.pdsk=UpToDate", 0, "" },
+	{ "diskless, other data: a Secondary ends a resync", 2, "role=Pri disk=Diskless\n"
+	  "p0.pdsk=Inconsistent p0.peer_uuid=0x2000", "p0.pdsk=UpToDate", 0, "p0.pdsk=Consistent" },
 	{ "diskless, other data: predecessor UUID", 1,
 	  "OFF0 role=Pri disk=Diskless p0.peer_uuid=0x2000 p0.+predecessor",
 	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=UpToDate", DRBD_CHG_HARD, "" },
@@ -393,7 +397,7 @@ static const struct rule_row rule_rows[] = {
 	  "" },
 	{ "new UUID: diskless, two Primaries allowed", 1,
 	  "susp_user=1 role=Pri disk=Diskless +want_new_uuid idle=1 unwritten=1 c0.two-primaries=1",
-	  "susp_user=0", 0, "susp_uuid=1" },
+	  "susp_user=0", 0, "" },
 	{ "new UUID: a write from before the promotion", 1,
 	  "susp_user=1 role=Pri disk=Diskless +want_new_uuid unwritten=1", "susp_user=0", 0,
 	  "susp_uuid=1" },

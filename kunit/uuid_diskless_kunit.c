@@ -201,6 +201,25 @@ static void diskless_rotate_once_test(struct kunit *test)
 			  drbd_diskless_must_rotate(&f->ids, &f->env, &exposed, true));
 }
 
+/* The disk of node 2 has failed while it stored A. That node has gone on to B. */
+static void diskless_rotate_failed_creator_test(struct kunit *test)
+{
+	struct fixture *f = setup(test, 0, 0);
+	struct drbd_exposed_uuid exposed = {};
+
+	f->ids.exposed = A;
+	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
+	add_peer(f, 2, DRBD_D_FAILED, DRBD_R_ESTABLISHED);
+	memset(f->view[1].bitmap, 0xff, sizeof(f->view[1].bitmap));
+	f->view[1].bitmap[2] = U;
+	f->view[2].current_uuid = B;
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_rotate(&f->ids, &f->env, &exposed, true));
+	exposed.followed = B;
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_must_rotate(&f->ids, &f->env, &exposed, true));
+	exposed.newest = A;
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_rotate(&f->ids, &f->env, &exposed, true));
+}
+
 /* Node 1 has moved on from U without knowing A. */
 static void diskless_overtaken_test(struct kunit *test)
 {
@@ -561,23 +580,23 @@ static void diskless_revert_test(struct kunit *test)
 /* Our UUID A has crossed B from another Primary. Both were meant for node 1. */
 static void diskless_followed_test(struct kunit *test)
 {
-	struct drbd_exposed_uuid exposed = { .crossed = A, .followed = B, .newest_to = BIT(1) };
+	struct drbd_exposed_uuid exposed = { .fallback = A, .followed = B, .newest_nodes = BIT(1) };
 	struct fixture *f = setup(test, 0, 0);
 	struct drbd_peer_uuids *view = &f->view[1];
 
 	f->ids.exposed = B;
 	view->current_uuid = A;
-	KUNIT_EXPECT_TRUE(test, drbd_diskless_followed_in_vain(&f->ids, view, 1, &exposed));
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_followed_in_vain(&f->ids, view, 2, &exposed));
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_must_revert_uuid(&f->ids, view, 1, &exposed));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_revert_uuid(&f->ids, view, 2, &exposed));
 	view->current_uuid = C;
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_followed_in_vain(&f->ids, view, 1, &exposed));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_revert_uuid(&f->ids, view, 1, &exposed));
 	view->current_uuid = A;
 	view->history[0] = B;
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_followed_in_vain(&f->ids, view, 1, &exposed));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_revert_uuid(&f->ids, view, 1, &exposed));
 	/* A second disk may have B. */
 	view->history[0] = 0;
-	exposed.newest_to |= BIT(2);
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_followed_in_vain(&f->ids, view, 1, &exposed));
+	exposed.newest_nodes |= BIT(2);
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_revert_uuid(&f->ids, view, 1, &exposed));
 }
 
 static struct kunit_case diskless_cases[] = {
@@ -587,6 +606,7 @@ static struct kunit_case diskless_cases[] = {
 	KUNIT_CASE(diskless_rotate_two_primaries_test),
 	KUNIT_CASE(diskless_rotate_disk_lost_test),
 	KUNIT_CASE(diskless_rotate_once_test),
+	KUNIT_CASE(diskless_rotate_failed_creator_test),
 	KUNIT_CASE(diskless_overtaken_test),
 	KUNIT_CASE(diskless_confirm_test),
 	KUNIT_CASE(diskless_sync_target_test),

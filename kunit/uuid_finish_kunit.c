@@ -460,6 +460,13 @@ static void finish_elsewhere_primary_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, moves.clear, 0);
 	f->view[1].dirty_bits = 0;
 
+	/* Node 2 attaches a disk that has our UUID, but has had no resync. */
+	add_peer(f, 2, DRBD_D_NEGOTIATING, DRBD_R_ESTABLISHED);
+	f->ids.slots[2].uuid = B;
+	drbd_uuid_detect_finished(&f->ids, &f->env, 1, 0, &moves);
+	KUNIT_EXPECT_EQ(test, moves.clear, 0);
+	add_peer(f, 2, DRBD_D_UNKNOWN, DRBD_R_OFF);
+
 	/* The sender has lost the Primary. */
 	f->env.peer[1].disk = DRBD_D_OUTDATED;
 	f->ids.slots[2].uuid = B;

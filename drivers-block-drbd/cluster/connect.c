@@ -81,11 +81,9 @@ void drbd_run_handshake_helpers(struct drbd_peer_device *pd,
 				unsigned int notices)
 {
 	struct drbd_connection *conn = pd->conn;
-	unsigned int attempt = READ_ONCE(conn->handshakes);
-	bool connecting = drbd_conn_cstate(conn) < DRBD_C_CONNECTED;
 	struct drbd_resource *res = conn->res;
 
-	if (connecting) {
+	if (drbd_conn_cstate(conn) < DRBD_C_CONNECTED) {
 		notices &= ~pd->notified;
 		if (notices & DRBD_HS_MAYBE_UNUSED)
 			pd->unused_since = jiffies;
@@ -99,17 +97,12 @@ void drbd_run_handshake_helpers(struct drbd_peer_device *pd,
 		drbd_helper(res, pd->dev, conn, "pri-lost-after-sb");
 	if (notices & DRBD_HS_PRI_LOST)
 		drbd_helper(res, pd->dev, conn, "pri-lost");
-	/*
-	 * If the attempt has timed out meanwhile, the peer's packets for it are
-	 * still queued, and would be taken for those of the current one.
-	 */
-	if (connecting && notices && READ_ONCE(conn->handshakes) != attempt)
-		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
 }
 
 /* With default options, a peer that is up reconnects within this time. */
 #define DEFER_RESYNC_TIMEOUT	(15 * HZ)
 #define REVERT_TIMEOUT		(60 * HZ)
+#define MAX_WAIT_RESTARTS	3
 
 /*
  * A node that was resynced to an unused generation cannot go back from it. So a
@@ -152,6 +145,7 @@ static int drbd_receive_one_packet(struct drbd_connection *conn)
 {
 	struct drbd_peer_device *pd = NULL;
 	unsigned long changes;
+	unsigned int attempt;
 	struct drbd_packet p;
 	int rv;
 
@@ -168,6 +162,7 @@ static int drbd_receive_one_packet(struct drbd_connection *conn)
 	}
 	drbd_cluster_wait_connected(conn);
 	changes = READ_ONCE(conn->res->st.changes);
+	attempt = READ_ONCE(conn->handshakes);
 	/*
 	 * P_STATE is the last initial packet of a volume. If an 8.4 peer sends
 	 * more for that volume, it has reported all the volumes that it has.
@@ -180,6 +175,15 @@ static int drbd_receive_one_packet(struct drbd_connection *conn)
 		drbd_peer_device_put(pd);
 	if (READ_ONCE(conn->res->st.changes) != changes)
 		drbd_state_throttle_peer(&conn->res->st);
+	/*
+	 * A packet can wait for a helper or for the disk. If another attempt to
+	 * connect has begun meanwhile, the peer's packets for the previous one
+	 * are still queued, and would be taken for those of the new one.
+	 */
+	if (!rv && pd && READ_ONCE(conn->handshakes) > attempt) {
+		drbd_info(conn, "handshake took too long; reconnecting\n");
+		return -EAGAIN;
+	}
 	return rv;
 }
 
@@ -398,6 +402,14 @@ static int drbd_receiver_thread(void *arg)
 				drbd_conn_lost(conn, drbd_errno_to_cstate(rv));
 			else
 				drbd_receive_loop(conn);
+		}
+		/*
+		 * drbd_check_revert_timeouts() should not count an outage. But
+		 * its waits must end even if a slow disk costs every link.
+		 */
+		if (failures < MAX_WAIT_RESTARTS) {
+			drbd_for_each_peer_device(conn, pd)
+				pd->notified &= ~DRBD_HS_MAYBE_UNUSED;
 		}
 		left = drbd_conn_cstate(conn) == DRBD_C_TEAR_DOWN;
 		drbd_conn_cleanup(conn);

@@ -242,18 +242,29 @@ static void drbd_hold_io_for_helper(struct drbd_device *dev)
 		drbd_device_suspend(dev);
 }
 
-static u64 drbd_outdated_peers(const struct drbd_state_vector *s)
+/*
+ * Mask of the Outdated peers that the lost node @lost may make UpToDate. That
+ * takes a disk, or the Primary role.
+ */
+static u64 drbd_outdated_peers(const struct drbd_state_vector *s, int lost)
 {
+	bool able = false;
 	unsigned int c, d;
 	u64 nodes = 0;
 
 	for (c = 0; c < s->nconn; c++) {
 		for (d = 0; d < s->ndev; d++) {
-			if (drbd_state_pd(s, d, c)->old.disk == DRBD_D_OUTDATED)
+			const struct drbd_state_pd *sp = drbd_state_pd(s, d, c);
+
+			if (s->conn[c].node_id == lost)
+				able |= sp->bitmap ||
+					s->conn[c].old.may_be_primary;
+			if (sp->old.disk == DRBD_D_OUTDATED &&
+			    !sp->old.forced_out)
 				nodes |= drbd_node_mask(s->conn[c].node_id);
 		}
 	}
-	return nodes;
+	return able ? nodes : 0;
 }
 
 static void drbd_state_effect_atomic(struct drbd_states *st,
@@ -307,10 +318,9 @@ static void drbd_state_effect_atomic(struct drbd_states *st,
 	case DRBD_DO_TWOPC_LOST:
 		if (conn) {
 			set_bit(DRBD_CONN_RECONNECT, &conn->flags);
-			res->cluster.fenced &= ~drbd_node_mask(e->node_id);
 			res->cluster.known_lost = drbd_node_mask(e->node_id);
-			conn->outdated_members = drbd_outdated_peers(&st->s) &
-				(res->cluster.reached | res->cluster.fenced);
+			conn->outdated_peers =
+				drbd_outdated_peers(&st->s, e->node_id);
 		}
 		drbd_cluster_conn_lost(res, e->node_id);
 		break;

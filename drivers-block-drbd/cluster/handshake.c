@@ -33,7 +33,9 @@ static void drbd_handshake_reset_volume(struct drbd_peer_device *pd)
 	pd->hs_outdate = false;
 	pd->uuids_valid = false;
 	pd->told_valid = false;
-	WRITE_ONCE(pd->up_to_date_until, 0);
+	atomic64_set(&pd->up_to_date_until, 0);
+	pd->target_until = 0;
+	pd->disk_failing = false;
 	pd->sizes_valid = false;
 	pd->consider_resync = false;
 	pd->catches_up = false;
@@ -265,7 +267,7 @@ void drbd_connect_commit(struct drbd_connection *conn)
 		    pd->hs.notices & DRBD_HS_INITIAL_SPLIT_BRAIN &&
 		    pd->hs.repl == DRBD_R_WF_BITMAP_T) {
 			pd->dev->discarded = pd->dev->uuids.current_uuid;
-			pd->dev->preferred = pd->uuids.current_uuid;
+			pd->dev->winner_uuid = pd->uuids.current_uuid;
 			pd->dev->discarded_for = drbd_node_mask(conn->node_id);
 		}
 		drbd_doubt_absent_nodes(pd);
@@ -500,9 +502,9 @@ bool drbd_exposed_revert(struct drbd_peer_device *pd, struct drbd_uuid_env *env)
 		slot = &dev->uuids.slots[pd->conn->node_id];
 	/* A connected, UpToDate disk may be about to report the UUID. */
 	if (env->peer[pd->conn->node_id].disk != DRBD_D_UP_TO_DATE &&
-	    drbd_diskless_followed_in_vain(&dev->uuids, &pd->uuids,
+	    drbd_diskless_must_revert_uuid(&dev->uuids, &pd->uuids,
 					   pd->conn->node_id, &dev->exposed))
-		uuid = dev->exposed.crossed;
+		uuid = dev->exposed.fallback;
 	else if (!drbd_diskless_may_revert(&dev->uuids, &pd->uuids, slot,
 					   &dev->exposed, env->role))
 		return false;
@@ -958,6 +960,9 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 	pd->state = *state;
 	pd->quorate = state->quorum;
 	pd->last_conn = state->conn;
+	if (state->disk != DRBD_D_UP_TO_DATE)
+		pd->target_until = 0;
+	pd->disk_failing = false;
 	/* Requests may wait for this P_STATE; see drbd_target_unaware(). */
 	pd->dev->io.valid = false;
 	drbd_req_kick_waiting(pd->dev);

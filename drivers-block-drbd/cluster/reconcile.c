@@ -57,12 +57,15 @@ static void drbd_reconcile_notify_peer(struct drbd_connection *conn,
 {
 	struct drbd_peer_device *pd;
 	bool told = false;
+	u64 dagtag;
 
 	drbd_for_each_peer_device(conn, pd)
 		told |= drbd_reconcile_notify_volume(pd, is_reply);
-	if (told)
-		drbd_send_peer_dagtag(conn, lost->node_id,
-				      READ_ONCE(lost->in.dagtag.last));
+	if (!told)
+		return;
+	scoped_guard(spinlock_irq, &conn->res->st.lock)
+		dagtag = lost->in.dagtag.last;
+	drbd_send_peer_dagtag(conn, lost->node_id, dagtag);
 }
 
 /* Returns true if disks were waiting for this notification. */
@@ -352,7 +355,6 @@ static void drbd_handshake_note_lost_primary(struct drbd_connection *conn,
 					     u64 dagtag)
 {
 	struct drbd_states *st = &conn->res->st;
-	u64 own = READ_ONCE(from->in.dagtag.last);
 	struct drbd_peer_device *pd;
 	unsigned long i;
 
@@ -360,8 +362,8 @@ static void drbd_handshake_note_lost_primary(struct drbd_connection *conn,
 	xa_for_each(&conn->peer_devices, i, pd) {
 		pd->lost.received = true;
 		pd->lost.received_node = from->node_id;
-		pd->lost.offset_known = own;
-		pd->lost.offset = own - dagtag;
+		pd->lost.offset_known = from->in.dagtag.last;
+		pd->lost.offset = from->in.dagtag.last - dagtag;
 	}
 	spin_unlock_irq(&st->lock);
 }

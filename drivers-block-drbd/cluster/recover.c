@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* Ways back to UpToDate that no handshake provides */
 
+#include <linux/jiffies.h>
+
 #include "../io/io.h"
 #include "../meta/meta.h"
 #include "../meta/uuid_rules.h"
@@ -83,7 +85,49 @@ static void drbd_update_rivals(struct drbd_device *dev, unsigned int d)
 			dev->blank |= drbd_node_mask(node);
 		if (!good && sp && drbd_peer_may_be_newer(dev, node, &sp->old))
 			dev->rivals = 0;
+		if (!sp || sp->old.repl == DRBD_R_OFF ||
+		    sp->old.disk != DRBD_D_OUTDATED)
+			dev->raised &= ~drbd_node_mask(node);
 	}
+}
+
+/*
+ * The peer @node connects to @primary. If that one is diskless,
+ * follow_diskless_primary() makes an Outdated disk of its generation UpToDate,
+ * and writes can complete there before we learn of it.
+ */
+void drbd_note_raised_rival(struct drbd_device *dev, int node, int primary)
+{
+	struct drbd_states *st = &dev->res->st;
+	const struct drbd_state_pd *sp;
+
+	lockdep_assert_held(&st->lock);
+
+	sp = drbd_states_pd(st, primary, dev->volume);
+	if (sp && sp->old.repl != DRBD_R_OFF ?
+	    sp->old.disk != DRBD_D_DISKLESS :
+	    dev->rivals & drbd_node_mask(primary))
+		return;
+	sp = drbd_states_pd(st, node, dev->volume);
+	if (!sp || sp->old.repl == DRBD_R_OFF ||
+	    sp->old.disk != DRBD_D_OUTDATED ||
+	    !drbd_uuid_equal(sp->current_uuid, dev->uuids.current_uuid))
+		return;
+	dev->raised |= drbd_node_mask(node);
+	dev->raised_until = get_jiffies_64() + DRBD_STATE_MAX_DELAY;
+}
+
+/*
+ * May a peer that we take for Outdated be UpToDate? An empty transaction does
+ * not rule that out, as a vote can overtake the P_STATE. If the disk has stayed
+ * Outdated, no P_STATE comes, so the wait has to be limited.
+ */
+bool drbd_rival_report_pending(struct drbd_device *dev)
+{
+	lockdep_assert_held(&dev->res->st.lock);
+
+	return dev->raised &&
+	       time_before64(get_jiffies_64(), dev->raised_until);
 }
 
 /*
@@ -262,10 +306,14 @@ drbd_resync_request_get_source(struct drbd_device *dev, bool *remind)
 }
 
 /*
- * With equal UUIDs, protocol 118 only resyncs an Inconsistent disk. Without
- * bits, the comparison makes the disk UpToDate instead, unless it has the flag
- * of a crashed Primary or a Primary is connected. Returns false if the change
- * is refused; the Outdated disk might then be chosen as the source.
+ * With equal UUIDs, protocol 118 only resyncs an Inconsistent disk. It takes a
+ * resync even without bits: the peer does not answer the request with its
+ * UUIDs, and the last ones may predate writes that this disk has missed. If we
+ * are in WFBitMapT, a source that is beyond Established needs no help, and its
+ * bitmap may be late because its disk is about to fail.
+ *
+ * Returns false if the change is refused; the Outdated disk might then be
+ * chosen as the source.
  */
 static bool drbd_resync_request_invalidate(struct drbd_peer_device *pd)
 {
@@ -273,14 +321,15 @@ static bool drbd_resync_request_invalidate(struct drbd_peer_device *pd)
 	const struct drbd_state_pd *sp;
 	struct drbd_change chg;
 
+	/* Keep the disk Outdated if the peer has crashed. */
+	drbd_ping_peer(pd->conn);
 	drbd_change_begin(&chg, &dev->res->st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "resync-request";
 	sp = drbd_pd_state(pd);
-	if (sp && sp->old.repl == DRBD_R_ESTABLISHED &&
-	    sp->old.disk == DRBD_D_UP_TO_DATE &&
-	    (sp->oos_bits || pd->uuids.dirty_bits ||
-	     drbd_state_peer_is_primary(&dev->res->st.s) ||
-	     drbd_req_state(dev)->old.crashed_primary) &&
+	if (sp && sp->old.disk == DRBD_D_UP_TO_DATE &&
+	    (sp->old.repl == DRBD_R_ESTABLISHED ||
+	     (sp->old.repl == DRBD_R_WF_BITMAP_T &&
+	      pd->last_conn == DRBD_R_ESTABLISHED)) &&
 	    drbd_req_disk(dev) == DRBD_D_OUTDATED &&
 	    drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.current_uuid))
 		drbd_req_state(dev)->new.disk = DRBD_D_INCONSISTENT;
@@ -305,8 +354,8 @@ void drbd_resync_request_work(struct work_struct *work)
 		drbd_info(pd, "asking for a resync\n");
 		if (drbd_conn_is_84(pd->conn)) {
 			drbd_84_request_resync(pd);
-		} else if (pd->conn->link.version >= 119 || remind ||
-			   drbd_resync_request_invalidate(pd)) {
+		} else if (pd->conn->link.version >= 119 ||
+			   drbd_resync_request_invalidate(pd) || remind) {
 			/* The peer decides by the disk state that it knows. */
 			if (READ_ONCE(pd->told_disk) == DRBD_D_UP_TO_DATE)
 				drbd_send_current_state(pd);

@@ -87,7 +87,9 @@ static void drbd_grow_start_resync(struct drbd_peer_device *pd, bool target)
 	    sp->old.disk < DRBD_D_INCONSISTENT ||
 	    drbd_req_disk(pd->dev) < DRBD_D_INCONSISTENT)
 		return;
-	pd->grown = false;
+	/* A source may give up waiting for its target, and then has to join. */
+	pd->grown = !target && !drbd_repl_is_target(pd->last_conn) &&
+		    !drbd_conn_is_84(pd->conn);
 	if (!target || drbd_resync_check_grow_source(pd))
 		drbd_resync_start_direct(pd, target, 0);
 }
@@ -142,7 +144,8 @@ static void drbd_grow_resync_neighbors(struct drbd_device *dev)
 
 /*
  * Without a full mesh, a peer may choose us as its neighbor when we did not
- * choose it. Join the resync that it started.
+ * choose it. Or it starts as the target after drbd_resync_start_due() has
+ * stopped waiting for it. Join the resync that it started.
  */
 static void drbd_grow_join_resync(struct drbd_peer_device *pd,
 				  enum drbd_repl peer_repl)
@@ -150,10 +153,14 @@ static void drbd_grow_join_resync(struct drbd_peer_device *pd,
 	guard(spinlock_irq)(&pd->dev->res->st.lock);
 	if (!pd->grown || peer_repl <= DRBD_R_ESTABLISHED)
 		return;
-	pd->grown = false;
+	/* If we are to be the source, any other report predates the growth. */
+	if (pd->resync.start_direct && !drbd_repl_is_target(peer_repl))
+		return;
 	if (drbd_repl_is_sync(peer_repl) &&
-	    drbd_volume_out_of_sync(pd->dev, pd->conn->node_id))
+	    (drbd_repl_is_target(peer_repl) ||
+	     drbd_volume_out_of_sync(pd->dev, pd->conn->node_id)))
 		drbd_grow_start_resync(pd, drbd_repl_is_source(peer_repl));
+	pd->grown = false;
 }
 
 static bool disk_is_attached(enum drbd_disk disk)

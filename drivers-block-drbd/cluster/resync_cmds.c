@@ -420,7 +420,8 @@ static int drbd_ov_check_start(struct drbd_peer_device *pd)
 		return DRBD_SS_NO_VERIFY_ALG;
 	if (conn->link.version < 88)
 		return DRBD_SS_NOT_SUPPORTED;
-	if (sp->old.repl != DRBD_R_ESTABLISHED)
+	/* A verify would cancel the pending resync of a grown area. */
+	if (sp->old.repl != DRBD_R_ESTABLISHED || pd->resync.start_direct)
 		return DRBD_SS_RESYNC_RUNNING;
 	return 0;
 }

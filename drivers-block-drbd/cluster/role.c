@@ -337,7 +337,8 @@ static bool drbd_fence_for_promotion(struct drbd_connection *conn, bool force,
 /*
  * May a third disk have made the absent, Outdated @pd UpToDate again? Not if
  * this node has seen it stay away, or if the UUIDs show that it is still left
- * behind in an older generation.
+ * behind in an older generation. Ours say nothing about what an absent disk has
+ * done since we lost it.
  */
 static bool drbd_peer_may_be_revived(struct drbd_peer_device *pd)
 {
@@ -363,12 +364,14 @@ static bool drbd_peer_may_be_revived(struct drbd_peer_device *pd)
 		bool behind = ids->slots[node].uuid;
 
 		sp = third ? drbd_pd_state(third) : NULL;
-		if (!sp || !sp->bitmap ||
-		    (sp->old.repl == DRBD_R_OFF &&
-		     sp->old.disk <= DRBD_D_OUTDATED))
+		if (!sp || !sp->bitmap)
 			continue;
-		if (sp->old.repl != DRBD_R_OFF && third->uuids_valid &&
-		    sp->old.disk >= DRBD_D_OUTDATED &&
+		if (sp->old.repl == DRBD_R_OFF) {
+			if (sp->old.disk > DRBD_D_OUTDATED)
+				return true;
+			continue;
+		}
+		if (third->uuids_valid && sp->old.disk >= DRBD_D_OUTDATED &&
 		    (!behind ||
 		     drbd_uuid_is_behind(ids, third->uuids.current_uuid)))
 			behind = third->uuids.bitmap[node];
@@ -917,7 +920,6 @@ static bool drbd_fence_apply_exit_code(struct drbd_connection *conn, int code,
 	}
 	drbd_fence_result(code, fc.fencing, fc.best_disk, &result);
 	best = drbd_fence_propose_result(conn, &result);
-	res->cluster.fenced |= drbd_node_mask(conn->node_id);
 	res->cluster.known_lost |= drbd_node_mask(conn->node_id);
 	rv = drbd_change_end(&chg);
 	if (result.broken || result.against_policy)
@@ -982,7 +984,7 @@ static bool drbd_peer_may_sync_from(struct drbd_connection *conn,
 		if (pd->state.disk == DRBD_D_INCONSISTENT)
 			return true;
 	}
-	return !again && lost->outdated_members & drbd_node_mask(conn->node_id);
+	return !again && lost->outdated_peers & drbd_node_mask(conn->node_id);
 }
 
 static bool drbd_fence_code_ok(int code, const struct drbd_fence_conn *fc)
@@ -996,8 +998,8 @@ static bool drbd_fence_code_ok(int code, const struct drbd_fence_conn *fc)
 /*
  * An absent peer that is Inconsistent or Outdated cannot take over. But it may
  * have been resynced from @fenced, whose helper has just returned @code. Fence
- * it now, and return its exit code instead if that fails. An Outdated peer that
- * has left gracefully is spared, as it may be under maintenance.
+ * it now, and return its exit code instead if that fails. Even a peer that has
+ * left gracefully may have returned by now.
  *
  * Such peers can also resync each other, and the helper cannot outdate a disk
  * that is still Inconsistent. So repeat it for those. A round outdates each one

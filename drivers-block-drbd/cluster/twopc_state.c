@@ -2,7 +2,9 @@
 /* How a two-phase commit reads and changes the state of this node */
 
 #include <linux/bitfield.h>
+#include <linux/jiffies.h>
 
+#include "../io/io.h"
 #include "../meta/meta.h"
 #include "../net/net.h"
 #include "../resync/exchange_rules.h"
@@ -207,6 +209,32 @@ static bool twopc_promotion_too_early(struct drbd_resource *res,
 	return false;
 }
 
+/*
+ * After a resize, the replication state stays Established until the resync of
+ * the new area starts. A verify would cancel that start.
+ */
+static bool twopc_verify_too_early(struct drbd_resource *res,
+				   const struct drbd_twopc_msg *msg)
+{
+	struct drbd_connection *conn;
+	struct drbd_peer_device *pd;
+	unsigned long volume;
+
+	guard(rcu)();
+	conn = xa_load(&res->connections, msg->initiator);
+	if (!conn)
+		return false;
+	xa_for_each(&conn->peer_devices, volume, pd) {
+		const struct drbd_state_pd *sp = drbd_pd_state(pd);
+
+		if (sp && pd->resync.start_direct &&
+		    sp->old.repl == DRBD_R_ESTABLISHED &&
+		    drbd_repl_is_verify(sp->new.repl))
+			return true;
+	}
+	return false;
+}
+
 enum drbd_rv drbd_twopc_check_remote(struct drbd_resource *res,
 				     const struct drbd_twopc_msg *msg)
 {
@@ -222,6 +250,8 @@ enum drbd_rv drbd_twopc_check_remote(struct drbd_resource *res,
 		rv = drbd_change_check(&chg);
 	if (rv == DRBD_SS_SUCCESS && twopc_promotion_too_early(res, msg))
 		rv = DRBD_SS_IN_TRANSIENT_STATE;
+	if (rv == DRBD_SS_SUCCESS && twopc_verify_too_early(res, msg))
+		rv = DRBD_SS_RESYNC_RUNNING;
 	if (rv < DRBD_SS_SUCCESS && !twopc_is_repeated_connect(res, msg) &&
 	    __ratelimit(&declined))
 		drbd_log_change_failed(&chg, rv, DRBD_NO_NODE);
@@ -251,7 +281,8 @@ void drbd_confirm_consistent_disks(struct drbd_resource *res)
 		    drbd_device_behind_diskless_peer(dev, true))
 			continue;
 		if ((st->s.dev[d].new.disk == DRBD_D_CONSISTENT ||
-		     (dev && drbd_disk_is_newest(dev))) &&
+		     (dev && drbd_disk_is_newest(dev) &&
+		      !drbd_rival_report_pending(dev))) &&
 		    !drbd_state_foreign_primary(&st->s, d))
 			st->s.dev[d].new.disk = DRBD_D_UP_TO_DATE;
 	}
@@ -308,6 +339,55 @@ static void drbd_twopc_set_peer_role(struct drbd_states *st, int peer,
 							DRBD_ROLE_SECONDARY;
 }
 
+/* Two other nodes connect, which can change their disks before they tell us. */
+static void drbd_twopc_others_connect(struct drbd_resource *res,
+				      const struct drbd_twopc_msg *msg,
+				      u64 primaries)
+{
+	struct drbd_device *dev;
+	unsigned long volume;
+
+	xa_for_each(&res->devices, volume, dev) {
+		/* One may resync the other. */
+		if (res->st.s.old.role != DRBD_ROLE_PRIMARY)
+			dev->uuids.attached = dev->uuids.current_uuid;
+		if (primaries & drbd_node_mask(msg->target))
+			drbd_note_raised_rival(dev, msg->initiator, msg->target);
+		if (primaries & drbd_node_mask(msg->initiator))
+			drbd_note_raised_rival(dev, msg->target, msg->initiator);
+	}
+}
+
+/*
+ * If @msg starts a resync, the P_STATE of the target can be long in coming. But
+ * none comes if the target has missed the COMMIT, or has finished the resync
+ * before we got ours, so the wait has to be limited.
+ */
+static void drbd_twopc_note_sync_target(struct drbd_resource *res,
+					const struct drbd_twopc_msg *msg)
+{
+	struct drbd_peer_device *pd;
+	struct drbd_device *dev;
+	int node;
+
+	switch (drbd_twopc_conn_value(msg)) {
+	case DRBD_R_STARTING_SYNC_S:
+	case DRBD_R_WF_BITMAP_S:
+		node = msg->target;
+		break;
+	case DRBD_R_STARTING_SYNC_T:
+	case DRBD_R_WF_BITMAP_T:
+		node = msg->initiator;
+		break;
+	default:
+		return;
+	}
+	dev = xa_load(&res->devices, msg->volume);
+	pd = dev ? drbd_device_peer(dev, node) : NULL;
+	if (pd && pd->state.disk == DRBD_D_UP_TO_DATE)
+		pd->target_until = get_jiffies_64() + DRBD_STATE_MAX_DELAY;
+}
+
 static void drbd_twopc_propose(struct drbd_resource *res,
 			       const struct drbd_twopc_msg *msg,
 			       const struct drbd_twopc_apply *apply)
@@ -322,16 +402,19 @@ static void drbd_twopc_propose(struct drbd_resource *res,
 		xa_for_each(&res->devices, volume, dev) {
 			drbd_exposed_mark_shared(&dev->exposed);
 			if (drbd_twopc_is_connect(msg) &&
-			    drbd_uuid_equal(dev->exposed.crossed,
+			    drbd_uuid_equal(dev->exposed.fallback,
 					    dev->uuids.exposed))
-				dev->exposed.crossed = 0;
+				dev->exposed.fallback = 0;
 		}
 	}
-	/* Of two other nodes, one may resync the other and fail to tell us. */
-	if (drbd_twopc_is_connect(msg) && st->s.old.role != DRBD_ROLE_PRIMARY &&
-	    !apply->initiator && msg->target != res->node_id)
+	if (drbd_twopc_is_connect(msg) && !apply->initiator &&
+	    msg->target != res->node_id)
+		drbd_twopc_others_connect(res, msg, apply->primary_nodes);
+	/* Unlike a vote, a PREPARE follows the P_STATE on the data stream. */
+	if (drbd_twopc_is_empty(msg))
 		xa_for_each(&res->devices, volume, dev)
-			dev->uuids.attached = dev->uuids.current_uuid;
+			dev->raised &= ~drbd_node_mask(msg->initiator);
+	drbd_twopc_note_sync_target(res, msg);
 	if (apply->initiator) {
 		if (drbd_twopc_is_connect(msg))
 			drbd_twopc_set_peer_role(st, msg->target,
@@ -353,11 +436,12 @@ static void drbd_twopc_propose(struct drbd_resource *res,
 			drbd_connect_commit(conn);
 	}
 	st->s.new.members = apply->members;
-	cl->reached = apply->members & ~apply->departed;
-	cl->known_lost &= drbd_twopc_is_connect(msg) ? 0 : ~cl->reached;
+	cl->known_lost &= ~apply->members | apply->departed;
+	if (drbd_twopc_is_connect(msg))
+		cl->known_lost = 0;
 	cl->last_primaries = apply->primary_nodes ?: cl->last_primaries;
 	if (hweight64(apply->primary_nodes) != 1)
-		cl->dual = apply->primary_nodes;
+		cl->had_two_primaries = apply->primary_nodes;
 	if (apply->peer_outdated)
 		drbd_twopc_outdate_peer(res, msg->initiator);
 	st->s.weak = apply->outdate || (st->s.weak && apply->far_primary);

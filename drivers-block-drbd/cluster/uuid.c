@@ -7,6 +7,7 @@
  * running, since that peer decides on the UUIDs that it was sent.
  */
 
+#include <linux/jiffies.h>
 #include <linux/random.h>
 #include <linux/slab.h>
 
@@ -119,7 +120,8 @@ static u64 drbd_uuid_left_by_one(struct drbd_peer_device *pd,
 	lockdep_assert_held(&pd->dev->res->st.lock);
 
 	*theirs = 0;
-	if (!pd->conn->conf.two_primaries || !pd->dev->res->cluster.dual ||
+	if (!pd->conn->conf.two_primaries ||
+	    !pd->dev->res->cluster.had_two_primaries ||
 	    env->disk != DRBD_D_UP_TO_DATE ||
 	    weak & drbd_node_mask(ids->self) || ids->creator == from ||
 	    drbd_peer_has_uuid(&pd->uuids, ids->current_uuid))
@@ -142,14 +144,16 @@ static u64 drbd_uuid_left_by_one(struct drbd_peer_device *pd,
 	return left & (~weak | drbd_uuid_failing_creator(env, from));
 }
 
+/* @last is the UUID that the peer had sent before P_CURRENT_UUID, or 0. */
 static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
-					u64 weak)
+					u64 weak, u64 last)
 {
 	struct drbd_device *dev = pd->dev;
 	struct drbd_states *st = &dev->res->st;
 	struct drbd_new_current_result r = { .views_only = true };
 	struct drbd_uuid_env env;
 	u64 behind, ours, theirs, next = uuid;
+	bool follows;
 
 	spin_lock_irq(&st->lock);
 	drbd_volume_uuid_env(dev, &env);
@@ -168,6 +172,14 @@ static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 	 * which is the same on all disks, whichever of the two came first.
 	 */
 	ours = drbd_uuid_left_by_one(pd, &env, weak, &theirs);
+	/*
+	 * A peer that had our UUID has not crossed it. If its disk has failed,
+	 * that may have ours, and @uuid is what leaves it behind.
+	 */
+	follows = pd->conn->conf.two_primaries && last &&
+		  drbd_uuid_equal(last, dev->uuids.current_uuid);
+	if (follows)
+		ours &= ~drbd_node_mask(pd->conn->node_id);
 	if (behind)
 		next = get_random_u64();
 	else if (ours)
@@ -189,6 +201,14 @@ static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 		dev->uuids.creator = ours ? dev->uuids.self : pd->conn->node_id;
 		dev->md_dirty = true;
 		dev->left_out = 0;
+	}
+	/*
+	 * The other Primary may yet pass on @last. drbd_uuid_overtaken() needs
+	 * it in the peer's history, which P_CURRENT_UUID does not carry.
+	 */
+	if (follows && drbd_uuid_equal(uuid, dev->uuids.current_uuid)) {
+		pd->uuids.current_uuid = last;
+		drbd_peer_uuids_advance(&pd->uuids, uuid);
 	}
 	spin_unlock_irq(&st->lock);
 	if (r.outdate)
@@ -233,9 +253,9 @@ static void drbd_set_exposed_uuid(struct drbd_device *dev, u64 uuid, u64 weak)
 	if (drbd_misses_disk(dev, weak))
 		drbd_req_state(dev)->old.want_new_uuid = true;
 	if (!drbd_uuid_equal(uuid, dev->uuids.exposed) &&
-	    (!drbd_uuid_equal(dev->uuids.exposed, exposed->crossed) ||
-	     exposed->newest_to != ~weak))
-		exposed->crossed = 0;
+	    (!drbd_uuid_equal(dev->uuids.exposed, exposed->fallback) ||
+	     exposed->newest_nodes != ~weak))
+		exposed->fallback = 0;
 	drbd_uuid_set_exposed(&dev->uuids, uuid, dev->res->st.s.old.role);
 	dev->exposed_later = 0;
 }
@@ -476,6 +496,41 @@ static bool drbd_third_node_promotes(struct drbd_connection *conn)
 	       tp->msg.initiator != conn->node_id;
 }
 
+/* Mask of the peers that have yet to report that they are sync targets */
+static u64 drbd_unreported_targets(struct drbd_device *dev)
+{
+	u64 mask = 0;
+	int node;
+
+	for (node = 0; node < DRBD_NODES; node++) {
+		struct drbd_peer_device *pd = drbd_device_peer(dev, node);
+
+		if (pd && pd->target_until &&
+		    time_before64(get_jiffies_64(), pd->target_until))
+			mask |= drbd_node_mask(node);
+	}
+	return mask;
+}
+
+/*
+ * A Primary whose disk fails while it stores a new UUID sends that UUID ahead
+ * of its P_STATE. The other Primary may get both first, and start a generation
+ * without that disk. This must not pass for a lost link between the two.
+ */
+static void drbd_anticipate_failed_disks(struct drbd_device *dev,
+					 struct drbd_uuid_env *env)
+{
+	int node;
+
+	for (node = 0; node < DRBD_NODES; node++) {
+		struct drbd_peer_device *pd = drbd_device_peer(dev, node);
+
+		if (pd && pd->disk_failing &&
+		    env->peer[node].disk == DRBD_D_UP_TO_DATE)
+			env->peer[node].disk = DRBD_D_FAILED;
+	}
+}
+
 /* Handle P_CURRENT_UUID. @weak is the mask of nodes that miss the writes. */
 int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 {
@@ -484,19 +539,18 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 	int node = pd->conn->node_id;
 	struct drbd_uuid_env env;
 	unsigned int todo;
-	bool connecting;
-	u64 until;
+	bool connecting, was_good;
+	u64 left_out = weak, until, last;
 
 	if (!drbd_peer_uuids_expected(pd->conn, &connecting))
 		return 0;
 	if (!connecting && !drbd_wait_uuids_unfrozen(pd))
 		return -EINTR;
 	spin_lock_irq(&st->lock);
+	last = pd->uuids.current_uuid;
 	if (!pd->uuids_valid) {
-		/* Keep the old one, to see whether the peer has moved on. */
-		u64 last = pd->uuids.current_uuid;
-
 		memset(&pd->uuids, 0, sizeof(pd->uuids));
+		/* Keep the old one, to see whether the peer has moved on. */
 		pd->uuids.current_uuid = last;
 		memset(pd->uuids.bitmap, 0xff, sizeof(pd->uuids.bitmap));
 		pd->uuids_valid = true;
@@ -504,9 +558,16 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 	drbd_volume_uuid_env(dev, &env);
 	/* Not set if the volume has been deleted meanwhile. */
 	env.peer[node].uuids = &pd->uuids;
-	until = READ_ONCE(pd->up_to_date_until);
-	if (drbd_uuid_no_disk_adopts(&dev->uuids, &env, node, uuid, weak,
-				     time_before64(get_jiffies_64(), until)))
+	drbd_anticipate_failed_disks(dev, &env);
+	pd->disk_failing = env.peer[node].role == DRBD_ROLE_PRIMARY &&
+			   weak & drbd_node_mask(node);
+	until = atomic64_read(&pd->up_to_date_until);
+	was_good = time_before64(get_jiffies_64(), until);
+	/* Like a weak node, a sync target does not adopt the UUID. */
+	if (was_good)
+		left_out |= drbd_unreported_targets(dev);
+	if (drbd_uuid_no_disk_adopts(&dev->uuids, &env, node, uuid, left_out,
+				     was_good))
 		todo = DRBD_RECV_FORK;
 	else
 		todo = drbd_uuid_received_current(&dev->uuids, &env, node, uuid,
@@ -528,7 +589,7 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 	if (todo & DRBD_RECV_ABORT_WEAK)
 		drbd_abort_weak_resyncs(dev, weak);
 	if (todo & DRBD_RECV_NEW_CURRENT)
-		drbd_adopt_new_current_uuid(pd, uuid, weak);
+		drbd_adopt_new_current_uuid(pd, uuid, weak, last);
 	if (todo & DRBD_RECV_OUTDATE && !drbd_third_node_promotes(pd->conn))
 		drbd_outdate_if_behind(dev);
 	if (todo & DRBD_RECV_EXPOSE) {
@@ -609,8 +670,13 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 	if (connecting && env.role == DRBD_ROLE_PRIMARY &&
 	    drbd_uuid_equal(got->current_uuid, dev->uuids.exposed))
 		sd->old.want_new_uuid = true;
-	/* The peer has yet to get the UUID of a running rotation. */
-	ctx.due = sd->old.want_new_uuid && !dev->generating;
+	/*
+	 * The peer has yet to get the UUID of a running rotation. And if the
+	 * other Primary has lost its disk, its new UUID may be on that disk.
+	 */
+	ctx.due = sd->old.want_new_uuid && !dev->generating &&
+		  !(drbd_absent_disks(dev, DRBD_D_NEGOTIATING) &
+		    drbd_uuid_authoritative(&env));
 	ctx.two_primaries = pd->conn->conf.two_primaries;
 	ctx.twopc = dev->res->cluster.tp.state != DRBD_TWOPC_IDLE;
 	ctx.stable_source =
@@ -623,9 +689,13 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 	    !pd->uuids.dirty_bits && !connecting && !dev->outdated)
 		sp->old.got_stable = true;
 	todo = drbd_uuid_received(&dev->uuids, &env, node, &ctx);
-	/* A disk that only we have lost still takes a rotation of our own. */
+	/*
+	 * A disk that only we have lost still takes a rotation of our own. That
+	 * includes our own disk, if the peer's UUID predates its failure.
+	 */
 	if (todo & DRBD_RECV_CANCEL_ROTATE &&
-	    drbd_misses_disk(dev, drbd_peer_weak_nodes(pd)))
+	    (drbd_misses_disk(dev, drbd_peer_weak_nodes(pd)) ||
+	     (dev->uuids.current_uuid && !got->bitmap[dev->res->node_id])))
 		todo &= ~(DRBD_RECV_CANCEL_ROTATE | DRBD_RECV_EXPOSE_LATER);
 	/* The choice is only free if both UUIDs leave the same disks behind. */
 	if (todo & DRBD_RECV_NEW_CURRENT &&
@@ -640,16 +710,13 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 	return todo;
 }
 
-/* Disconnected peers were resynced by others: forget their disk states. */
-void drbd_forget_outdated_peers(struct drbd_device *dev, u64 nodes)
+/* The caller has begun a state change. */
+static void __drbd_forget_outdated_peers(struct drbd_device *dev, u64 nodes)
 {
 	struct drbd_states *st = &dev->res->st;
-	struct drbd_change chg;
-	int d, node;
+	int d = drbd_states_dev(st, dev->volume);
+	int node;
 
-	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
-	chg.cause = "peer-uuids";
-	d = drbd_states_dev(st, dev->volume);
 	for (node = 0; d >= 0 && node < DRBD_NODES; node++) {
 		struct drbd_state_pd *sp =
 			drbd_states_pd(st, node, dev->volume);
@@ -664,6 +731,16 @@ void drbd_forget_outdated_peers(struct drbd_device *dev, u64 nodes)
 		     sp->old.disk == DRBD_D_OUTDATED))
 			sp->new.disk = DRBD_D_UNKNOWN;
 	}
+}
+
+/* Disconnected peers were resynced by others: forget their disk states. */
+void drbd_forget_outdated_peers(struct drbd_device *dev, u64 nodes)
+{
+	struct drbd_change chg;
+
+	drbd_change_begin(&chg, &dev->res->st, DRBD_CHG_HARD);
+	chg.cause = "peer-uuids";
+	__drbd_forget_outdated_peers(dev, nodes);
 	drbd_change_end(&chg);
 }
 
@@ -884,7 +961,7 @@ bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 		return false;
 	flags = drbd_volume_uuid_flags(pd);
 	/* Keep our data if the winner of a split brain has lost its own. */
-	if (!drbd_peer_has_uuid(&pd->uuids, dev->preferred))
+	if (!drbd_peer_has_uuid(&pd->uuids, dev->winner_uuid))
 		dev->discarded_for &= ~drbd_node_mask(node);
 	/* We left it to the dagtags, but the peer has bits and sent none. */
 	if (pd->hs.d.strategy == DRBD_NO_SYNC && pd->uuids.dirty_bits &&
@@ -929,8 +1006,45 @@ bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 }
 
 /*
+ * Mask of the absent peers that our UUIDs show as left behind, but those of the
+ * connecting @pd do not. drbd_detect_finished_resyncs() misses them if @pd
+ * becomes our resync target, and that resync then overwrites the evidence.
+ */
+static u64 drbd_peers_caught_up(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	u64 nodes = 0;
+	unsigned int c;
+
+	if (drbd_req_state(dev)->old.disk < DRBD_D_INCONSISTENT ||
+	    !pd->uuids_valid || drbd_uuid_unset(pd->uuids.current_uuid))
+		return 0;
+	for (c = 0; c < st->s.nconn; c++) {
+		int n = st->s.conn[c].node_id;
+		const struct drbd_state_pd *sp =
+			drbd_states_pd(st, n, dev->volume);
+
+		/* A Primary only fences a peer at the moment of its loss. */
+		if (st->s.old.role == DRBD_ROLE_PRIMARY &&
+		    st->s.conn[c].fencing != DRBD_FENCING_DONT_CARE)
+			continue;
+		/* A day-0 disk cannot have revived a later generation. */
+		if (!pd->uuids.history[0] &&
+		    !drbd_uuid_equal(pd->uuids.current_uuid,
+				     dev->uuids.slots[n].uuid))
+			continue;
+		if (n != pd->conn->node_id && sp->old.repl == DRBD_R_OFF &&
+		    !sp->old.forced_out && dev->uuids.slots[n].uuid &&
+		    !pd->uuids.bitmap[n])
+			nodes |= drbd_node_mask(n);
+	}
+	return nodes;
+}
+
+/*
  * The peer connects. Unless we knew its disk to be no better than Outdated, it
- * may have resynced absent nodes that our quorum takes as Outdated.
+ * may have resynced absent nodes that quorum and fencing take as Outdated.
  */
 void drbd_doubt_absent_nodes(struct drbd_peer_device *pd)
 {
@@ -942,6 +1056,7 @@ void drbd_doubt_absent_nodes(struct drbd_peer_device *pd)
 	/* They may have this generation, so a write must start a new one. */
 	pd->dev->uuids.attached = pd->dev->uuids.current_uuid;
 	pd->dev->doubted = ~0ULL;
+	__drbd_forget_outdated_peers(pd->dev, drbd_peers_caught_up(pd));
 }
 
 /*
@@ -1128,7 +1243,7 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
 		drbd_volume_skip_initial_sync(pd);
 	if (todo & DRBD_RECV_NEW_CURRENT)
 		drbd_adopt_new_current_uuid(pd, uuids->current_uuid,
-					    uuids->node_mask);
+					    uuids->node_mask, 0);
 	if (todo & DRBD_RECV_DETECT)
 		drbd_detect_finished_resyncs(pd);
 	tell = pd->conn->conf.two_primaries ? drbd_break_uuid_tie(pd) : 0;

@@ -156,8 +156,8 @@ static bool drbd_new_uuid_diskless(struct drbd_device *dev, bool forced)
 	}
 	weak = drbd_uuid_weak_nodes(&env, dev->res->node_id);
 	if (tell) {
-		dev->exposed.newest_to = ~weak;
-		dev->exposed.crossed = exposed;
+		dev->exposed.newest_nodes = ~weak;
+		dev->exposed.fallback = exposed;
 	}
 	spin_unlock_irq(&dev->res->st.lock);
 	/* A Consistent disk of our own does not get the new UUID. */

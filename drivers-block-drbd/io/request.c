@@ -524,13 +524,6 @@ static bool drbd_req_peer_ack_due(struct drbd_req *req, bool urgent)
 				   urgent, res->opts.peer_ack_window);
 }
 
-static void drbd_req_free_saved(struct bio *saved)
-{
-	bio_free_pages(saved);
-	bio_uninit(saved);
-	kfree(saved);
-}
-
 void drbd_req_free(struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
@@ -543,7 +536,7 @@ void drbd_req_free(struct drbd_req *req)
 	if (req->released)
 		return;
 	if (req->saved)
-		drbd_req_free_saved(req->saved);
+		drbd_payload_free(req->saved);
 	if (req->bvecs != req->inline_bvecs)
 		kfree(req->bvecs);
 	mempool_free(req, req_pool);
@@ -805,29 +798,18 @@ void drbd_req_hold_pages(struct drbd_req *req, bool hold)
  * After the abort, the application may modify the pages of a write. The disk
  * would store that, and can still become a sync source: its metadata cannot be
  * told from that of a crashed Primary. So keep the data, unless memory is
- * short, for drbd_req_repeat_aborted(). bio_alloc() is not interrupt safe.
+ * short, for drbd_req_repeat_aborted(). Only the state lock keeps @req->master
+ * from completing during the copy.
  */
 static void drbd_req_save_data(struct drbd_req *req)
 {
-	unsigned int pages = DIV_ROUND_UP(req->r.size, PAGE_SIZE);
-	struct bio *saved = bio_kmalloc(pages, GFP_NOWAIT);
-	unsigned int left, len;
-	struct page *page;
+	struct bio *saved = drbd_payload_alloc_nowait(req->r.size);
 
 	lockdep_assert_held(&req->dev->res->st.lock);
 
 	if (!saved)
 		return;
-	bio_init_inline(saved, NULL, pages, REQ_OP_WRITE | REQ_SYNC | REQ_FUA);
-	for (left = req->r.size; left; left -= len) {
-		page = alloc_page(GFP_NOWAIT);
-		if (!page) {
-			drbd_req_free_saved(saved);
-			return;
-		}
-		len = umin(left, PAGE_SIZE);
-		__bio_add_page(saved, page, len, 0);
-	}
+	saved->bi_opf = REQ_OP_WRITE | REQ_SYNC | REQ_FUA;
 	bio_copy_data(saved, req->master);
 	WRITE_ONCE(req->saved, saved);
 }

@@ -1049,6 +1049,10 @@ void drbd_ahead_check(struct drbd_connection *conn, struct drbd_device *dev)
 	 */
 	if (fill && epoch->bytes >> SECTOR_SHIFT >= fill / 2)
 		drbd_epoch_close(epoch);
+	/* Only a state change can make a needed peer dispensable. */
+	if (conn->conf.on_congestion == DRBD_CONGESTION_DISCONNECT &&
+	    conn->out.needed_at == conn->res->st.changes)
+		return;
 	follow = conn->out.congested &&
 		 conn->conf.on_congestion == DRBD_CONGESTION_PULL_AHEAD;
 	pd = xa_load(&conn->peer_devices, dev->volume);
@@ -1093,6 +1097,7 @@ static void drbd_congestion_disconnect(struct drbd_connection *conn)
 	struct drbd_states *st = &conn->res->st;
 	struct drbd_state_vector *s = &st->s;
 	struct drbd_change chg;
+	enum drbd_rv rv;
 	unsigned int d;
 	bool needed;
 	int c;
@@ -1104,18 +1109,16 @@ static void drbd_congestion_disconnect(struct drbd_connection *conn)
 		goto cancel;
 	drbd_outdate_on_leave(conn, c);
 	drbd_state_set_cstate(s, c, DRBD_C_DISCONNECTING);
-	drbd_change_check(&chg);
+	rv = drbd_change_check(&chg);
 	needed = !drbd_state_all_quorate(s, DRBD_NEW);
 	for (d = 0; d < s->ndev; d++)
 		needed |= drbd_state_has_good_data(s, d, DRBD_OLD) &&
 			  !drbd_state_has_good_data(s, d, DRBD_NEW);
-	if (needed)
-		goto cancel;
-	drbd_state_begin(s);
-	drbd_outdate_on_leave(conn, c);
-	drbd_state_set_cstate(s, c, DRBD_C_DISCONNECTING);
-	drbd_change_end(&chg);
-	return;
+	if (!needed) {
+		drbd_change_commit(&chg, rv);
+		return;
+	}
+	conn->out.needed_at = st->changes;
 cancel:
 	drbd_change_cancel(&chg);
 }

@@ -112,6 +112,13 @@ bool drbd_diskless_must_rotate(const struct drbd_uuids *ids,
 		if (!newest && !peer->no_bitmap && !drbd_uuid_connected(peer) &&
 		    drbd_uuid_authoritative(env))
 			return true;
+		/*
+		 * A disk can fail while its Primary stores a new UUID. It may
+		 * have that UUID, although the others list it as left behind.
+		 */
+		if (!newest && !peer->no_bitmap && drbd_uuid_connected(peer) &&
+		    peer->disk < DRBD_D_NEGOTIATING && exposed->followed)
+			return true;
 		if (drbd_uuid_connected(peer) && peer->proto >= 110 &&
 		    peer->uuids && peer->disk == DRBD_D_UP_TO_DATE &&
 		    (own ||
@@ -359,14 +366,15 @@ bool drbd_diskless_may_revert(const struct drbd_uuids *ids,
  * the other is on no disk. With a second disk, we could not tell: the other
  * Primary may have gone on with that one.
  */
-bool drbd_diskless_followed_in_vain(const struct drbd_uuids *ids,
+bool drbd_diskless_must_revert_uuid(const struct drbd_uuids *ids,
 				    const struct drbd_peer_uuids *view,
 				    int peer,
 				    const struct drbd_exposed_uuid *exposed)
 {
-	return exposed->crossed && exposed->newest_to == drbd_node_mask(peer) &&
+	return exposed->fallback &&
+	       exposed->newest_nodes == drbd_node_mask(peer) &&
 	       drbd_uuid_equal(ids->exposed, exposed->followed) &&
-	       drbd_peer_has_uuid(view, exposed->crossed) &&
+	       drbd_peer_has_uuid(view, exposed->fallback) &&
 	       !drbd_peer_has_uuid(view, ids->exposed);
 }
 

@@ -187,7 +187,7 @@ bool drbd_diskless_may_revert(const struct drbd_uuids *ids,
 			      const struct drbd_uuid_slot *slot,
 			      const struct drbd_exposed_uuid *exposed,
 			      enum drbd_node_role role);
-bool drbd_diskless_followed_in_vain(const struct drbd_uuids *ids,
+bool drbd_diskless_must_revert_uuid(const struct drbd_uuids *ids,
 				    const struct drbd_peer_uuids *view,
 				    int peer,
 				    const struct drbd_exposed_uuid *exposed);

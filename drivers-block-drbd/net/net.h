@@ -17,6 +17,9 @@
 #include "../state/vector_rules.h"
 #include "../transport/transport.h"
 
+/* A connected peer is assumed to have processed a P_STATE after this time. */
+#define DRBD_STATE_MAX_DELAY	(60 * HZ)
+
 struct drbd_cmd;
 
 int drbd_encode_packet(struct drbd_connection *conn,
@@ -173,6 +176,7 @@ int drbd_payload_init(void);
 void drbd_payload_exit(void);
 
 struct bio *drbd_payload_alloc(u32 bytes);
+struct bio *drbd_payload_alloc_nowait(u32 bytes);
 struct bio *drbd_payload_alloc_flush(void);
 struct bio *drbd_payload_receive(struct drbd_connection *conn, u32 number,
 				 u32 bytes);

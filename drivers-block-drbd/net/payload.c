@@ -147,6 +147,15 @@ struct bio *drbd_payload_alloc(u32 bytes)
 	       drbd_payload_wait_alloc(pool, bytes);
 }
 
+/*
+ * Like drbd_payload_alloc(), but returns NULL if memory is short. Any context,
+ * as the bio sets have no per-CPU cache.
+ */
+struct bio *drbd_payload_alloc_nowait(u32 bytes)
+{
+	return drbd_payload_try_alloc(&payload_pools[DRBD_PAYLOAD_READ], bytes);
+}
+
 /* Like drbd_payload_alloc(), for a flush that received writes wait for. */
 struct bio *drbd_payload_alloc_flush(void)
 {

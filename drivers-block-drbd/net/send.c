@@ -32,9 +32,6 @@
 #define BACKLOG_BASE		1024
 #define BACKLOG_PER_VOLUME	16
 
-/* A connected peer is assumed to have processed a P_STATE after this time. */
-#define STATE_MAX_DELAY		(60 * HZ)
-
 struct drbd_backlog_packet {
 	struct list_head entry;
 	unsigned int len;
@@ -96,9 +93,20 @@ int drbd_encode_packet(struct drbd_connection *conn,
 	return len + fixed;
 }
 
-/* Drop the connection if the transport has returned an error @rv. */
+/*
+ * Drop the connection if the transport has returned an error @rv.
+ *
+ * A peer that disconnects gracefully closes its streams right after the COMMIT,
+ * which we may not have read yet. So treat what we send then as lost on its
+ * way. The receiver drops the connection at the end of the data stream.
+ */
 int drbd_send_result(struct drbd_connection *conn, int rv)
 {
+	if ((rv == -EPIPE || rv == -ECONNRESET) &&
+	    test_bit(DRBD_CONN_PEER_LEAVING, &conn->flags) &&
+	    drbd_conn_cstate(conn) == DRBD_C_CONNECTED &&
+	    !drbd_transport_aborted(conn->transport))
+		return 0;
 	if (rv)
 		drbd_conn_lost(conn, rv == -EAGAIN ? DRBD_C_TIMEOUT :
 						     DRBD_C_NETWORK_FAILURE);
@@ -142,8 +150,8 @@ static bool drbd_backlog_add(struct drbd_connection *conn, const u8 *buf,
 }
 
 /*
- * Lock the data stream, and send the backlog. After an error the transport is
- * aborted, so the remaining packets and those of the caller fail at once.
+ * Lock the data stream, and send the backlog. After an error the stream is
+ * unusable, so the remaining packets and those of the caller fail at once.
  */
 void drbd_send_begin(struct drbd_connection *conn)
 {
@@ -463,7 +471,8 @@ int drbd_send_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 	if (weak & drbd_node_mask(pd->conn->node_id) &&
 	    drbd_weak_peer_would_adopt(pd, uuid)) {
 		drbd_warn(pd, "is UpToDate with other data; reconnecting\n");
-		return drbd_send_result(pd->conn, -ECONNRESET);
+		drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
+		return -ECONNRESET;
 	}
 	body.uuids.current_uuid = uuid;
 	body.uuids.node_mask = weak;
@@ -739,16 +748,17 @@ static int __drbd_send_state(struct drbd_peer_device *pd,
 	body.state = drbd_wire_state_encode(&state, pd->conn->link.version);
 	WRITE_ONCE(pd->told_disk, state.disk);
 	if (state.disk == DRBD_D_UP_TO_DATE)
-		WRITE_ONCE(pd->up_to_date_until, S64_MAX);
+		atomic64_set(&pd->up_to_date_until, S64_MAX);
 	pd->told_primary = state.role == DRBD_ROLE_PRIMARY;
 	if (state.disk == DRBD_D_NEGOTIATING)
 		wake_up_all(&pd->dev->res->st.wait);
 	rv = drbd_send_packet(pd->conn, DRBD_P_STATE, pd->dev->volume, &body,
 			      NULL, 0);
 	WRITE_ONCE(pd->sent_disk, state.disk);
-	if (state.disk != DRBD_D_UP_TO_DATE && pd->up_to_date_until == S64_MAX)
-		WRITE_ONCE(pd->up_to_date_until,
-			   get_jiffies_64() + STATE_MAX_DELAY);
+	if (state.disk != DRBD_D_UP_TO_DATE &&
+	    atomic64_read(&pd->up_to_date_until) == S64_MAX)
+		atomic64_set(&pd->up_to_date_until,
+			     get_jiffies_64() + DRBD_STATE_MAX_DELAY);
 	return rv;
 }
 

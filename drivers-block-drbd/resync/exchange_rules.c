@@ -789,19 +789,22 @@ static bool reported_in_sync(const struct drbd_peer_uuids *view, int from,
  * Primary's writes since it lost the node, the last writes of a crashed
  * Primary, or parts that an Inconsistent or Outdated disk lacks. The same goes
  * for a sender that has lost the Primary or has bits for us, and for nodes
- * synced from it.
+ * synced from it. A disk that is detached or attaching has had no resync: it
+ * has stored this UUID just as it failed, and has missed the writes since.
  */
 static void uuid_node_resynced(struct drbd_uuids *ids,
 			       const struct drbd_uuid_env *env, int from, int n,
 			       bool same, u64 partial,
 			       struct drbd_bitmap_moves *moves)
 {
+	bool detached = drbd_uuid_connected(&env->peer[n]) &&
+			env->peer[n].disk < DRBD_D_INCONSISTENT;
 	int found;
 
 	if (same) {
 		drbd_uuid_replace_slot(ids, n, 0, 0);
 		moves->changed |= drbd_node_mask(n);
-		if (n != from && env->role != DRBD_ROLE_PRIMARY &&
+		if (n != from && !detached && env->role != DRBD_ROLE_PRIMARY &&
 		    env->disk > DRBD_D_OUTDATED &&
 		    env->peer[from].disk != DRBD_D_OUTDATED &&
 		    env->peer[from].disk != DRBD_D_CONSISTENT &&
@@ -1047,17 +1050,19 @@ u64 drbd_uuid_unreached_peers(const struct drbd_uuid_env *env, int primary)
 }
 
 /*
- * Is the peer UpToDate again? This node marked it Outdated at the end of a
- * resync because of its UUID, which now matches. The peer's own state never
- * changed, so it reports nothing. Check when its UUIDs arrive and when the
- * local disk becomes UpToDate.
+ * Is the peer UpToDate again? Because of its UUID, which now matches, this node
+ * marked it Outdated at the end of a resync, or Consistent in distrust_peer().
+ * The peer's own state never changed, so it reports nothing. Check when its
+ * UUIDs arrive and when the local disk becomes UpToDate.
  */
 bool drbd_uuid_peer_is_current(const struct drbd_uuids *ids,
 			       enum drbd_disk disk,
 			       const struct drbd_uuid_peer *peer,
 			       enum drbd_disk reported)
 {
-	return disk == DRBD_D_UP_TO_DATE && peer->disk == DRBD_D_OUTDATED &&
+	return disk == DRBD_D_UP_TO_DATE &&
+	       (peer->disk == DRBD_D_OUTDATED ||
+		peer->disk == DRBD_D_CONSISTENT) &&
 	       peer->uuids && peer->repl == DRBD_R_ESTABLISHED &&
 	       reported == DRBD_D_UP_TO_DATE &&
 	       drbd_uuid_equal(ids->current_uuid, peer->uuids->current_uuid);

@@ -49,7 +49,7 @@ static void drbd_reconcile_finished(struct drbd_peer_device *pd, bool failed)
 	}
 	lost = xa_load(&conn->res->connections, conn->reconcile.lost);
 	if (lost && c >= 0 && st->s.conn[c].old.cstate != DRBD_C_CONNECTED)
-		WRITE_ONCE(lost->in.dagtag.last, conn->reconcile.dagtag);
+		lost->in.dagtag.last = conn->reconcile.dagtag;
 }
 
 static noinline_for_stack bool drbd_source_lags(struct drbd_peer_device *pd)
@@ -80,12 +80,46 @@ drbd_source_report_stale(struct drbd_peer_device *pd)
 	       ~drbd_node_mask(pd->dev->res->node_id);
 }
 
+/*
+ * An earlier stable resync from another source may still count, but only for
+ * its generation: a Primary may have started a later one because it lost us.
+ */
+static bool drbd_resync_is_stable(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+
+	if (!pd->resync.unstable && !drbd_source_report_stale(pd))
+		return true;
+	return dev->resync_stable &&
+	       drbd_uuid_equal(dev->uuids.current_uuid, pd->uuids.current_uuid);
+}
+
+/*
+ * A Primary source reports that it is stable even if it gets the writes of
+ * another Primary. While we are weak, we miss those, and must not adopt the UUID
+ * under which they are made. After the loss of a peer, it takes the empty
+ * transaction to know whether we are weak.
+ */
+static bool drbd_other_primary_missed(struct drbd_peer_device *pd)
+{
+	struct drbd_resource *res = pd->dev->res;
+
+	if (pd->state.role != DRBD_ROLE_PRIMARY)
+		return false;
+	return res->st.s.weak ||
+	       (pd->conn->conf.two_primaries &&
+		(res->cluster.empty_due || res->cluster.empty_running));
+}
+
 /* Are there writes that we still lack, or may lack? */
 static bool drbd_resync_writes_missing(struct drbd_peer_device *pd)
 {
-	return drbd_flush_pending(&pd->dev->flush) ||
-	       (!pd->resync.progress.failed &&
-		drbd_volume_out_of_sync(pd->dev, pd->conn->node_id));
+	if (drbd_flush_pending(&pd->dev->flush))
+		return true;
+	if (pd->resync.progress.failed)
+		return false;
+	return drbd_volume_out_of_sync(pd->dev, pd->conn->node_id) ||
+	       drbd_other_primary_missed(pd);
 }
 
 static bool drbd_resync_compute_result(struct drbd_peer_device *pd,
@@ -108,9 +142,7 @@ static bool drbd_resync_compute_result(struct drbd_peer_device *pd,
 		.disk = st->s.dev[d].old.disk,
 		.peer_disk = sp->old.disk,
 		.failed = r->progress.failed,
-		/* An earlier stable resync may still count. */
-		.stable = (!r->unstable && !drbd_source_report_stale(pd)) ||
-			  dev->resync_stable,
+		.stable = drbd_resync_is_stable(pd),
 		.source_crashed = r->crashed_source,
 		.source_lags = drbd_source_lags(pd) || st->s.weak,
 		.has_uuids = pd->uuids_valid,
@@ -375,8 +407,58 @@ bool drbd_any_peer_in(struct drbd_device *dev, enum drbd_repl repl)
 	return false;
 }
 
-/* Adopt the source's UUIDs, and write them out before any peer is told. */
-static bool drbd_resync_finish_prepare(struct drbd_peer_device *pd,
+/* Mask of the Primary peers that have not reported @uuid as their current one */
+static u64 drbd_primaries_without_uuid(struct drbd_device *dev, u64 uuid)
+{
+	const struct drbd_state_vector *s = &dev->res->st.s;
+	unsigned int c;
+	u64 nodes = 0;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	for (c = 0; c < s->nconn; c++) {
+		int node = s->conn[c].node_id;
+		struct drbd_peer_device *pd = drbd_device_peer(dev, node);
+
+		if (pd && s->conn[c].old.peer_role == DRBD_ROLE_PRIMARY &&
+		    !drbd_uuid_equal(pd->uuids.current_uuid, uuid))
+			nodes |= drbd_node_mask(node);
+	}
+	return nodes;
+}
+
+/*
+ * A Primary that has lost us starts a new generation, which can reach us by way
+ * of the source @pd while our end of that connection is still open. We would
+ * adopt it without its writes. So ping each Primary that may be in that
+ * position: either it answers, or its loss keeps us from adopting the UUID.
+ *
+ * @uuid is set to the UUID of the source that this has checked. Returns false
+ * if interrupted.
+ */
+static bool drbd_resync_ping_primaries(struct drbd_peer_device *pd, u64 *uuid)
+{
+	struct drbd_resource *res = pd->dev->res;
+	struct drbd_connection *conn;
+	bool done = true;
+	u64 nodes;
+
+	spin_lock_irq(&res->st.lock);
+	*uuid = pd->uuids.current_uuid;
+	nodes = drbd_primaries_without_uuid(pd->dev, *uuid);
+	spin_unlock_irq(&res->st.lock);
+	drbd_for_each_connection(res, conn) {
+		if (nodes & drbd_node_mask(conn->node_id))
+			done = done && drbd_ping_peer(conn);
+	}
+	return done;
+}
+
+/*
+ * Adopt the source's UUIDs, and write them out before any peer is told. @checked
+ * is the result of drbd_resync_ping_primaries().
+ */
+static bool drbd_resync_finish_prepare(struct drbd_peer_device *pd, u64 checked,
 				       struct drbd_resync_findings *found)
 {
 	struct drbd_device *dev = pd->dev;
@@ -394,6 +476,9 @@ static bool drbd_resync_finish_prepare(struct drbd_peer_device *pd,
 	 */
 	go = drbd_resync_compute_result(pd, &input, &result) &&
 	     input.target && !drbd_any_peer_in(dev, DRBD_R_WF_BITMAP_T);
+	if (!drbd_uuid_equal(pd->uuids.current_uuid, checked) &&
+	    drbd_primaries_without_uuid(dev, pd->uuids.current_uuid))
+		go = false;
 	if (go && result.flags & DRBD_FINISH_TAKE_UUIDS)
 		drbd_resync_adopt_uuids(pd, &result, found);
 	spin_unlock_irq(&st->lock);
@@ -414,6 +499,7 @@ void drbd_resync_finish_target(struct drbd_peer_device *pd)
 	struct drbd_resync_findings found = {};
 	struct drbd_in_sync_range range;
 	struct drbd_connection *conn;
+	u64 checked;
 
 	/* Only a hint: with writes in flight, it is sent after the end. */
 	scoped_guard(spinlock_irq, &dev->res->st.lock) {
@@ -427,11 +513,11 @@ void drbd_resync_finish_target(struct drbd_peer_device *pd)
 	 */
 	drbd_acks_send(pd->conn);
 	if (drbd_uuids_frozen(dev) || !drbd_ping_peer(pd->conn) ||
-	    drbd_uuids_frozen(dev))
+	    !drbd_resync_ping_primaries(pd, &checked) || drbd_uuids_frozen(dev))
 		return;
 	/* A UUID rotation in between would only reach the peers' disks. */
 	scoped_guard(mutex, &dev->generation) {
-		if (!drbd_resync_finish_prepare(pd, &found) ||
+		if (!drbd_resync_finish_prepare(pd, checked, &found) ||
 		    !drbd_resync_finish_state_change(pd, found.outdated,
 						     &input))
 			return;

@@ -192,7 +192,7 @@ struct drbd_resync_finish_input {
 	bool source_crashed;	/* target: the source was a crashed Primary */
 	bool has_uuids;		/* target: the source's UUIDs were received */
 	unsigned int protocol;
-	/* target: bits were set since the last pass, or drbd_flush_pending() */
+	/* target: see drbd_resync_writes_missing() */
 	bool flushing;
 	bool primary;		/* source: this node is Primary */
 	bool source_lags; /* target: drbd_uuid_peer_lags(), or we are weak */

@@ -834,6 +834,17 @@ static bool drbd_resync_start_due(struct drbd_peer_device *pd)
 	if (drbd_resync_start_obsolete(pd))
 		return false;
 	/*
+	 * The peer may have chosen another source for a grown area, and never
+	 * tell us. Stop waiting once the bits are cleared, which does not rerun
+	 * the work. If it starts after all, drbd_grow_join_resync() follows.
+	 */
+	if (ready && !r->helper_busy && !r->start_target && pd->grown &&
+	    drbd_pd_repl(pd) == DRBD_R_ESTABLISHED) {
+		if (!drbd_volume_out_of_sync(pd->dev, pd->conn->node_id))
+			return false;
+		drbd_resync_kick(pd, MSEC_PER_SEC);
+	}
+	/*
 	 * After a resize, replicate until the target is Inconsistent, or it
 	 * could take over without completed writes. Its P_STATE reruns the
 	 * work, and so does the end of the helper.

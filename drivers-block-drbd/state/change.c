@@ -545,7 +545,7 @@ static void drbd_state_update_quorum(struct drbd_states *st, unsigned int flags)
 /*
  * Apply the implied changes and validate the result. On its own, this is a dry
  * run of drbd_change_end(): the lock stays held, so the caller can inspect the
- * resulting state before drbd_change_cancel().
+ * resulting state before drbd_change_cancel() or drbd_change_commit().
  */
 enum drbd_rv drbd_change_check(struct drbd_change *chg)
 {
@@ -644,21 +644,13 @@ static void drbd_state_change_queue_work(struct drbd_change *chg)
 	kthread_queue_work(st->worker, &after->work);
 }
 
-/**
- * drbd_change_end() - validate and commit a change, release the state lock
- * @chg: the transaction
- *
- * Return: DRBD_SS_SUCCESS if committed, DRBD_SS_NOTHING_TO_DO if nothing
- * changed, or the reason for the refusal, with details in @chg->why.
- */
-enum drbd_rv drbd_change_end(struct drbd_change *chg)
+/* Like drbd_change_end(), after drbd_change_check() has returned @rv. */
+enum drbd_rv drbd_change_commit(struct drbd_change *chg, enum drbd_rv rv)
 	__releases(&chg->st->lock)
 {
 	struct drbd_states *st = chg->st;
-	enum drbd_rv rv;
 	unsigned int i;
 
-	rv = drbd_change_check(chg);
 	if (rv < DRBD_SS_SUCCESS && chg->verbose)
 		drbd_log_change_failed(chg, rv, DRBD_NO_NODE);
 	if (rv != DRBD_SS_SUCCESS) {
@@ -684,4 +676,17 @@ enum drbd_rv drbd_change_end(struct drbd_change *chg)
 	spin_unlock_irqrestore(&st->lock, chg->irq);
 	wake_up_all(&st->wait);
 	return rv;
+}
+
+/**
+ * drbd_change_end() - validate and commit a change, release the state lock
+ * @chg: the transaction
+ *
+ * Return: DRBD_SS_SUCCESS if committed, DRBD_SS_NOTHING_TO_DO if nothing
+ * changed, or the reason for the refusal, with details in @chg->why.
+ */
+enum drbd_rv drbd_change_end(struct drbd_change *chg)
+	__releases(&chg->st->lock)
+{
+	return drbd_change_commit(chg, drbd_change_check(chg));
 }

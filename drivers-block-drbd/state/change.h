@@ -110,6 +110,7 @@ struct drbd_state_pd *drbd_states_pd(const struct drbd_states *st, int node_id,
 void drbd_change_begin(struct drbd_change *chg, struct drbd_states *st,
 		       unsigned int flags);
 enum drbd_rv drbd_change_check(struct drbd_change *chg);
+enum drbd_rv drbd_change_commit(struct drbd_change *chg, enum drbd_rv rv);
 enum drbd_rv drbd_change_end(struct drbd_change *chg);
 void drbd_change_cancel(struct drbd_change *chg);
 

@@ -655,6 +655,23 @@ static bool reads_from_peers(const struct rule_ctx *at)
 }
 
 /*
+ * Has the other Primary ended a resync while this one can write without a disk?
+ * It has all our writes, although its UUID may differ: it ignores ours while it
+ * is Inconsistent, and one of its own may overtake its P_STATE. It reads from
+ * its disk from now on, so we must not complete a write without that.
+ * But a forced promotion makes a disk UpToDate that lacks our writes.
+ */
+static bool other_primary_caught_up(const struct rule_ctx *at)
+{
+	return at->s->new.role == DRBD_ROLE_PRIMARY &&
+	       at->dev->new.disk < DRBD_D_NEGOTIATING &&
+	       at->conn->old.peer_role == DRBD_ROLE_PRIMARY &&
+	       at->pd->old.repl == DRBD_R_ESTABLISHED &&
+	       at->pd->old.disk == DRBD_D_INCONSISTENT &&
+	       drbd_state_has_good_data(at->s, at->d, DRBD_OLD);
+}
+
+/*
  * A node that reads from its peers must not go back to other data than it has
  * exposed. So a peer with another UUID counts as Consistent, and gets no I/O.
  */
@@ -664,7 +681,7 @@ static void distrust_peer(const struct rule_ctx *at)
 	bool other = !drbd_uuid_equal(pd->current_uuid, at->dev->exposed_uuid);
 
 	if (!reads_from_peers(at) || pd->new.disk != DRBD_D_UP_TO_DATE ||
-	    pd->predecessor_armed || !other)
+	    pd->predecessor_armed || !other || other_primary_caught_up(at))
 		return;
 	/* A Secondary follows newer data, see distrust_older_peer(). */
 	if (at->s->new.role == DRBD_ROLE_SECONDARY && pd->has_exposed)
@@ -916,21 +933,20 @@ static void suspend_without_data(struct drbd_state_vector *s)
 }
 
 /*
- * Is it certain that no disk has missed a write? If this Primary has written at
- * all, or need not be the only one, it takes an UpToDate disk to tell.
+ * Is it certain that no disk has missed a write of this Primary? If it has
+ * written at all, it takes an UpToDate disk to tell. A second Primary starts a
+ * generation itself before it completes a write that a disk has missed.
  */
 static bool no_write_missed(const struct drbd_state_vector *s, unsigned int d)
 {
-	bool need_disk = !s->unwritten;
-	unsigned int c;
+	const struct drbd_state_pd *pd;
 
-	for (c = 0; c < s->nconn; c++) {
-		if (drbd_state_pd(s, d, c)->oos_bits && !s->unwritten)
+	drbd_state_for_each_pd(s, d, pd) {
+		if (pd->oos_bits && !s->unwritten)
 			return false;
-		need_disk |= s->conn[c].two_primaries;
 	}
 	return s->dev[d].idle &&
-	       (!need_disk || s->dev[d].new.disk == DRBD_D_UP_TO_DATE);
+	       (s->unwritten || s->dev[d].new.disk == DRBD_D_UP_TO_DATE);
 }
 
 /*

@@ -8,6 +8,7 @@
 #ifndef DRBD_CONNECTION_H
 #define DRBD_CONNECTION_H
 
+#include <linux/atomic.h>
 #include <linux/completion.h>
 #include <linux/kthread.h>
 #include <linux/mempool.h>
@@ -235,6 +236,8 @@ struct drbd_outgoing {
 	/* data-integrity-alg for sent data, or NULL; the sender changes it */
 	struct crypto_shash *integrity;
 	bool congested;	/* a congestion threshold has been reached */
+	/* &drbd_states.changes when drbd_congestion_disconnect() kept the peer */
+	unsigned long needed_at;
 	struct work_struct ahead_work;	/* applies the on-congestion policy */
 };
 
@@ -443,8 +446,8 @@ struct drbd_resync {
  * @connects: number of committed connects; protected by the state lock
  * @fenced: @connects when fencing was last considered; protected by the state
  *   lock
- * @outdated_members: Outdated peers when this one was lost, other than those
- *   that had left the cluster without being fenced; protected by the state lock
+ * @outdated_peers: peers to fence again after this one, as they were Outdated
+ *   when it was lost; protected by the state lock
  * @out: send side state
  * @in: receive side state
  * @integrity: data-integrity-alg for received data, or NULL; valid from the
@@ -490,7 +493,7 @@ struct drbd_connection {
 	struct work_struct fence_work;
 	unsigned int connects;
 	unsigned int fenced;
-	u64 outdated_members;
+	u64 outdated_peers;
 	struct drbd_outgoing out;
 	struct drbd_incoming in;
 	struct crypto_shash *integrity;
@@ -526,6 +529,10 @@ struct drbd_connection {
  * @up_to_date_until: until then, in jiffies, the peer may take our disk for
  *   UpToDate, as a later P_STATE can be in transit; set under @state_mutex
  *   instead
+ * @target_until: until then, in jiffies, the P_STATE can be in transit that
+ *   shows that a transaction has made the peer a sync target; 0 if none is due
+ * @disk_failing: since its last P_STATE, the peer has sent P_CURRENT_UUID as a
+ *   Primary that lists itself as weak
  * @told_primary: the last P_STATE sent said that we are Primary; under
  *   @state_mutex instead
  * @sizes_primary: @told_primary when the last P_SIZES was sent
@@ -542,8 +549,8 @@ struct drbd_connection {
  * @told_c_size: c_size of the last P_SIZES sent
  * @size_retries: handshakes repeated on this connection because of sizes
  * @size_pinned: send the current size as d_size, so that the peer shrinks to it
- * @grown: P_SIZES grew the device, and no resync with the peer has started
- *   since
+ * @grown: the peer may still start the resync of a grown area, which we then
+ *   join: P_SIZES grew the device, or we were to be the source of that area
  * @claim_later: ask drbd_uuid_claims_newer() again once the peer is stable
  * @no_claim: handshake: our bits for the peer are left to a recheck
  * @catches_up: the resync from the peer is a reconciliation resync
@@ -591,7 +598,9 @@ struct drbd_peer_device {
 	bool attach_untold;
 	enum drbd_disk told_disk;
 	enum drbd_disk sent_disk;
-	u64 up_to_date_until;
+	atomic64_t up_to_date_until;
+	u64 target_until;
+	bool disk_failing;
 	bool told_primary;
 	bool sizes_primary;
 	struct drbd_got_stable_queue questions;

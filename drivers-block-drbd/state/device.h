@@ -99,10 +99,10 @@ struct drbd_read_counters {
  * @attached: time of the attach, in jiffies
  * @discard_my_data: parameter of that attach; applies only while Negotiating
  * @discarded: the generation that a connect with discard-my-data gave up [S]
- * @preferred: the generation that it was given up for [S]
+ * @winner_uuid: the generation that it was given up for [S]
  * @discarded_for: mask of the peer that won. It is cleared by a promotion, by
  *	another connect command, once the disk is better than Outdated, and if
- *	that peer returns without @preferred. [S]
+ *	that peer returns without @winner_uuid. [S]
  * @works: state changes whose deferred effects still need @backing [S]
  * @openers: open count; written under &drbd_resource.open and [S]
  * @writable: opened for writing, or written to, since @openers was last zero;
@@ -179,6 +179,9 @@ struct drbd_read_counters {
  *   0 once one of them may have newer data than @last_good [S]
  * @blank: peers that have stayed connected with freshly created metadata since
  *   our disk was last Consistent or better [S]
+ * @raised: peers last reported as Outdated that have since connected to a
+ *   diskless Primary, which may have made them UpToDate [S]
+ * @raised_until: until then, in jiffies, their P_STATE can be in transit [S]
  * @partial: by node id, the bitmap UUID for which drbd_bm_mark_partial_nodes()
  *   has last marked its slot [S]
  * @suspended: nesting count of internal suspensions, which block admission [S]
@@ -228,7 +231,7 @@ struct drbd_device {
 	u64 attached;
 	bool discard_my_data;
 	u64 discarded;
-	u64 preferred;
+	u64 winner_uuid;
 	u64 discarded_for;
 	unsigned int works;
 	unsigned int openers;
@@ -290,6 +293,8 @@ struct drbd_device {
 	u64 last_good;
 	u64 rivals;
 	u64 blank;
+	u64 raised;
+	u64 raised_until;
 	u64 partial[DRBD_NODES];
 	unsigned int suspended;
 	u64 read_left;

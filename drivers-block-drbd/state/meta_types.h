@@ -132,12 +132,12 @@ struct drbd_exposed_uuid {
 	/* the nodes that @followed left behind, until they send UUIDs */
 	u64 followed_weak;
 	/* mask of the disks that were to get the UUID last created here */
-	u64 newest_to;
+	u64 newest_nodes;
 	/*
 	 * That UUID, to go back to. Cleared if two nodes connect while it is
 	 * exposed, or if it is replaced by one that is meant for other disks.
 	 */
-	u64 crossed;
+	u64 fallback;
 	/* by node id, a predecessor to send in the handshake instead, or 0 */
 	u64 offers[DRBD_NODES];
 	bool had_quorum;	/* at any time since the device was created */

@@ -65,17 +65,10 @@ struct drbd_cluster {
 	atomic_t queued[DRBD_NODES];	/* number of @replies, by node id */
 	/* mask of nodes whose connection was lost; under the state lock */
 	u64 lost;
-	/* mask of nodes that the last commit reached; under the state lock */
-	u64 reached;
 	/* the last Primaries that a commit has named; under the state lock */
 	u64 last_primaries;
 	/* a commit has named two Primaries since one named none; likewise */
-	bool dual;
-	/*
-	 * peers for which drbd_fence_apply_exit_code() has accepted a result
-	 * since they were last lost; under the state lock
-	 */
-	u64 fenced;
+	bool had_two_primaries;
 	/*
 	 * mask of nodes that were lost or fenced, if no commit has reached them
 	 * and no other node has come or gone since; under the state lock

@@ -617,13 +617,17 @@ static bool refuses_crashed_primary(const struct node *n)
 bool judge_must_demote(const struct node *n)
 {
 	bool decided = world.res_opts.quorum || world.net_conf.fencing_policy == DRBD_FENCING_RESOURCE_AND_STONITH;
+	u32 refused = n->view.standalone;
 
 	if (refuses_crashed_primary(n))
 		return true;
 	if (!n->view.primary || !new_generation_lost ||
 	    (world.max_protocol >= 124 && (decided || (!world.net_conf.two_primaries && PROTOCOL != DRBD_PROTOCOL_A))))
 		return false;
-	for_each_id(peer, n->view.standalone)
+	/* With retry-connect, @n refuses the crashed Primary again and again instead of going StandAlone. */
+	if (world.net_conf.rr_conflict == DRBD_ASB_RETRY_CONNECT)
+		refused |= unsent_uuid & n->peers & ~n->view.connected;
+	for_each_id(peer, refused)
 		for_each_volume(v)
 			if (!n->life->used[v] && good(n, v) &&
 			    (good(world.node[peer], v) ||
@@ -777,7 +781,8 @@ static void check_write(struct io *w)
 	if (!must_survive(w))
 		return;
 	for_each_id(peer, n->view.connected)
-		if (replicates_to(n, w->vol, peer) || n->view.vol[w->vol].repl[peer] == DRBD_R_AHEAD)
+		if (replicates_to(n, w->vol, peer) || n->view.vol[w->vol].repl[peer] == DRBD_R_AHEAD ||
+		    (PROTOCOL != DRBD_PROTOCOL_C && n->view.vol[w->vol].repl[peer] == DRBD_R_SYNC_SOURCE && good(world.node[peer], w->vol)))
 			w->expected |= 1U << peer;
 		else if (world.res_opts.quorum && !world.node[peer]->diskless)
 			in_minority[w->vol] |= !majority_of_disks(good_disks_of(n, w->vol));

@@ -7,6 +7,7 @@
 #include "world.h"
 
 #include "meta/superblock_rules.h"
+#include "state/connection.h"
 #include "state/resource.h"
 #include "state/vector_rules.h"
 
@@ -184,6 +185,15 @@ bool node_out_of_sync(struct node *n, int vol, int peer, u64 *sectors)
 	return *sectors;
 }
 
+/* No state shows that a resync without a bitmap exchange is about to start. */
+bool node_resync_pending(struct node *n, int vol, int peer)
+{
+	struct drbd_connection *conn = xa_load(&n->life->res->connections, peer);
+	struct drbd_peer_device *pd = conn ? xa_load(&conn->peer_devices, vol) : NULL;
+
+	return pd && pd->resync.start_direct;
+}
+
 /* On all nodes, for all peers with a disk */
 u64 marked_sectors(void)
 {
@@ -266,7 +276,7 @@ void nodes_init(void)
 	listener_init();
 }
 
-int node_attach(struct life *life, int vol)
+int node_attach(struct life *life, int vol, bool discard)
 {
 	struct drbd_disk_conf conf = world.disk_conf;
 	struct node *n = life->node;
@@ -278,7 +288,7 @@ int node_attach(struct life *life, int vol)
 	snprintf(conf.backing_dev, sizeof(conf.backing_dev), "/dev/%s/%d", life->name, vol);
 	snprintf(conf.meta_dev, sizeof(conf.meta_dev), "/dev/%s/%d%s", life->name, vol, n->external ? "-meta" : "");
 	conf.meta_dev_idx = n->external ? DRBD_MD_IDX_FLEX_EXT : DRBD_MD_IDX_FLEX_INT;
-	return ADMIN(life, vol, NONE, attach, &conf, false);
+	return ADMIN(life, vol, NONE, attach, &conf, discard);
 }
 
 static struct drbd_address address(int serial, int node, int port)
@@ -346,7 +356,7 @@ void node_up(struct life *life, void *unused)
 	life->configured = life->configured || configure(life);
 	if (life->configured) {
 		for_each_volume(v)
-			node_attach(life, v);
+			node_attach(life, v, false);
 		node_look(life->node);
 		for_each_id(peer, life->dead ? 0 : life->node->view.standalone)
 			ADMIN(life, NONE, peer, connect, &parms);

@@ -3,7 +3,8 @@
  * A cluster around the real driver
  *
  * Each node is a resource of the one driver instance. plan.c draws a schedule as text, steps.c carries it out, node.c
- * is the administrator, net.c and disk.c are the hardware, app.c is the application, and judge.c knows what was promised.
+ * is the administrator, net.c and disk.c are the hardware, app.c is the application, rest.c knows when all is done, and
+ * judge.c what was promised.
  *
  * Threads only switch inside calls of the kernel, so the state of the world needs no locks.
  */
@@ -205,6 +206,19 @@ char *plan_draw(u64 seed, const struct plan_limits *limits);
 void schedule_run(char **lines, int count);
 void schedule_list_steps(FILE *to);
 
+/* rest.c */
+extern char unrest[200];
+
+#define UNREST(class, ...)	(snprintf(unrest, sizeof(unrest), __VA_ARGS__), class)
+
+const char *why_busy(void);
+const char *why_not_connected(void);
+const char *why_not_in_sync(void);
+const char *why_not_at_rest(void);
+const char *wait_for(const char *(*why_not)(void), u64 patience);
+const char *wait_for_recheck(void);
+void __noreturn unrest_failure(const char *class, const char *when);
+
 /* node.c */
 struct call {
 	struct drbd_cmd cmd;
@@ -241,8 +255,9 @@ void node_boot(struct node *n);
 void node_crash(struct node *n);
 void node_up(struct life *life, void *unused);
 void node_down(struct life *life, void *unused);
-int node_attach(struct life *life, int vol);
+int node_attach(struct life *life, int vol, bool discard);
 u64 node_received(struct node *n, int vol);
+bool node_resync_pending(struct node *n, int vol, int peer);
 bool node_has_verify_alg(struct node *n);
 bool node_out_of_sync(struct node *n, int vol, int peer, u64 *sectors);
 u64 marked_sectors(void);
