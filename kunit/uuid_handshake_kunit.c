@@ -392,6 +392,28 @@ static void handshake_unused_wait_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, r.notices, DRBD_HS_MAYBE_UNUSED);
 }
 
+/* A third disk is waited for without a limit, unless both have a weak quorum. */
+static void handshake_weak_quorum_wait_test(struct kunit *test)
+{
+	static const struct hs_row split = { "", "C=b H=c n1=0", "C=a H=c n1=0", .proto = 124 };
+	struct drbd_handshake *h = make_handshake(test, &split);
+	struct drbd_handshake_result r;
+
+	h->sb.quorum = true;
+	h->sb.quorate = true;
+	h->sb.peer_quorate = true;
+	h->revert_overdue = true;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.outcome, RETRY);
+	h->weak_quorum = true;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.outcome, DRBD_OUTCOME_DISCONNECT);
+	KUNIT_EXPECT_EQ(test, r.notices, SB_NOTICE);
+	h->revert_overdue = false;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.outcome, RETRY);
+}
+
 /* The peer has got one of two unconfirmed generations, which is in a slot. */
 static void handshake_revert_two_test(struct kunit *test)
 {
@@ -1210,6 +1232,7 @@ static struct kunit_case handshake_cases[] = {
 	KUNIT_CASE(handshake_attach_idle_primary_test),
 	KUNIT_CASE(handshake_attach_good_secondary_test),
 	KUNIT_CASE(handshake_unused_wait_test),
+	KUNIT_CASE(handshake_weak_quorum_wait_test),
 	KUNIT_CASE(handshake_revert_two_test),
 	KUNIT_CASE(handshake_revert_history_test),
 	KUNIT_CASE(handshake_fenced_unused_test),

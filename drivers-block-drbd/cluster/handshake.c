@@ -271,6 +271,13 @@ void drbd_connect_commit(struct drbd_connection *conn)
 			pd->dev->discarded_for = drbd_node_mask(conn->node_id);
 		}
 		drbd_doubt_absent_nodes(pd);
+		/*
+		 * A suspended Primary may now resend writes. A node that it has
+		 * connected to meanwhile has their dagtag, but not their data.
+		 */
+		if (pd->hs_state && pd->state.role == DRBD_ROLE_PRIMARY &&
+		    (pd->state.susp || pd->state.susp_nod || pd->state.susp_fen))
+			conn->reconcile.unconfirmed = U64_MAX;
 	}
 	xa_for_each(&conn->res->connections, i, other)
 		other->reconcile.answered &= ~drbd_node_mask(conn->node_id);

@@ -493,19 +493,19 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 	/* Our good disk would lose its data to the generation of the peer. */
 	bool took_over = drbd_strategy_is_target(r->d.strategy) &&
 			 (h->attach ? h->own_disk > DRBD_D_OUTDATED :
-			  h->role == DRBD_ROLE_PRIMARY &&
-			  h->own_disk == DRBD_D_UP_TO_DATE);
+			  h->role == DRBD_ROLE_PRIMARY && h->own_disk == DRBD_D_UP_TO_DATE);
 	/* An Outdated disk cannot use the quorum that its neighbors give it. */
 	bool quorate = h->attach ? h->own_disk != DRBD_D_NEGOTIATING :
 		h->sb.quorum && h->sb.quorate && h->disk != DRBD_D_OUTDATED;
 	bool peer_quorate = h->attach ? !quorate :
-		h->sb.quorum && h->sb.peer_quorate &&
-		h->peer_disk != DRBD_D_OUTDATED;
+		h->sb.quorum && h->sb.peer_quorate && h->peer_disk != DRBD_D_OUTDATED;
 	bool guarded = h->sb.quorum || h->stonith;
 	/* The test for our own generation below, from the peer's side */
 	bool peer_may_revert = !peer_quorate && !c->view->bitmap[c->ids->self];
-	bool wait = (peer_may_revert && !h->revert_overdue) ||
-		    (guarded && third_disk_on_both_sides(c));
+	bool contested = guarded && third_disk_on_both_sides(c);
+	/* With a weak quorum, both can stay quorate, and then neither goes back. */
+	bool tied = h->weak_quorum && quorate && peer_quorate;
+	bool wait = h->revert_overdue ? contested && !tied : contested || peer_may_revert;
 
 	if ((!guarded && (h->two_primaries || c->wire_protocol == 'A')) ||
 	    h->sb.always || h->dry_run || c->proto < 124 ||
@@ -525,7 +525,7 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 		r->notices |= DRBD_HS_MAYBE_UNUSED;
 	} else {
 		/* No policy may prefer unused data to completed writes. */
-		if (split && peer_may_revert)
+		if (split && (peer_may_revert || contested))
 			r->d.strategy = DRBD_SPLIT_BRAIN_DISCONNECT;
 		return;
 	}

@@ -226,7 +226,8 @@ static void drbd_reconcile_start(struct drbd_connection *conn,
 		pd->unreconciled = false;
 		if (what == DRBD_RECONCILE_CLEAR) {
 			/* Keep the bits: the peer may have skipped writes. */
-			if (conn->reconcile.gaps & primary)
+			if (conn->reconcile.gaps & primary ||
+			    lost->reconcile.unconfirmed & peer)
 				pd->dev->synced |= peer;
 			continue;
 		}

@@ -339,6 +339,20 @@ static void drbd_twopc_set_peer_role(struct drbd_states *st, int peer,
 							DRBD_ROLE_SECONDARY;
 }
 
+/*
+ * If writes of @writer still wait for P_PEER_ACK here, @node gets their dagtag
+ * with this connect, but perhaps not their data. Until a P_PEER_ACK names
+ * @node, drbd_reconcile_start() must not rely on that dagtag.
+ */
+static void drbd_twopc_note_joined(struct drbd_resource *res, int writer,
+				   int node)
+{
+	struct drbd_connection *conn = xa_load(&res->connections, writer);
+
+	if (conn && !list_empty(&conn->in.order))
+		conn->reconcile.unconfirmed |= drbd_node_mask(node);
+}
+
 /* Two other nodes connect, which can change their disks before they tell us. */
 static void drbd_twopc_others_connect(struct drbd_resource *res,
 				      const struct drbd_twopc_msg *msg,
@@ -347,6 +361,8 @@ static void drbd_twopc_others_connect(struct drbd_resource *res,
 	struct drbd_device *dev;
 	unsigned long volume;
 
+	drbd_twopc_note_joined(res, msg->initiator, msg->target);
+	drbd_twopc_note_joined(res, msg->target, msg->initiator);
 	xa_for_each(&res->devices, volume, dev) {
 		/* One may resync the other. */
 		if (res->st.s.old.role != DRBD_ROLE_PRIMARY)
@@ -445,6 +461,14 @@ static void drbd_twopc_propose(struct drbd_resource *res,
 	if (apply->peer_outdated)
 		drbd_twopc_outdate_peer(res, msg->initiator);
 	st->s.weak = apply->outdate || (st->s.weak && apply->far_primary);
+	/*
+	 * The COMMIT of a disconnect also names a Primary that leaves with it.
+	 * Ask again, or we would stay weak, and never resync from the other one.
+	 */
+	if (st->s.weak && st->s.old.role != DRBD_ROLE_PRIMARY &&
+	    drbd_twopc_is_disconnect(msg) && !apply->initiator &&
+	    msg->target != res->node_id && hweight64(apply->primary_nodes) > 1)
+		drbd_cluster_queue_empty_twopc(res);
 	if (apply->outdate)
 		drbd_state_outdate_weak_disks(&st->s);
 	else if (apply->confirm)

@@ -613,6 +613,9 @@ struct drbd_out_of_sync_job {
 
 #define POOL_OUT_OF_SYNC	64
 
+/* Limit on the queued P_OUT_OF_SYNC of a peer device, for each of max-buffers */
+#define OUT_OF_SYNC_PER_BUFFER	256
+
 static mempool_t oos_pool;
 
 int drbd_out_of_sync_pool_init(void)
@@ -659,7 +662,13 @@ static void drbd_out_of_sync_job_run(struct drbd_connection *conn,
 	mempool_free(oos, &oos_pool);
 }
 
-/* Queue P_OUT_OF_SYNC for @pd, under the state lock. Consumes @oos. */
+/*
+ * Queue P_OUT_OF_SYNC for @pd, under the state lock. Consumes @oos.
+ *
+ * The writes come from another node, which a slow @pd does not hold up, so the
+ * queue needs a limit. Skipping a packet would let the resync end without that
+ * block. Force a reconnect instead, whose bitmap exchange replaces them all.
+ */
 void drbd_out_of_sync_queue(struct drbd_out_of_sync_job *oos,
 			    struct drbd_peer_device *pd, u64 sector, u32 bytes)
 {
@@ -672,7 +681,12 @@ void drbd_out_of_sync_queue(struct drbd_out_of_sync_job *oos,
 		return;
 	}
 	kref_get(&pd->refs);
-	pd->resync.oos_queued++;
+	if (++pd->resync.oos_queued >
+	    OUT_OF_SYNC_PER_BUFFER * pd->conn->conf.max_buffers &&
+	    !drbd_transport_aborted(pd->conn->transport)) {
+		drbd_warn(pd, "too many P_OUT_OF_SYNC are unsent; reconnecting\n");
+		drbd_transport_abort(pd->conn->transport);
+	}
 }
 
 /*
@@ -854,6 +868,7 @@ int drbd_got_peer_ack(struct drbd_connection *conn, u32 number, int volume,
 	int rv = 0;
 
 	spin_lock_irqsave(&st->lock, irq);
+	conn->reconcile.unconfirmed &= ~nodes;
 	list_for_each_entry_safe(req, next, &conn->in.order, order) {
 		/* The write with @dagtag may have been rejected and freed. */
 		if (req->stage == DRBD_PEER_REQ_HELD ||

@@ -11,6 +11,7 @@
 
 #include <linux/blkdev.h>
 #include <linux/mempool.h>
+#include <linux/sizes.h>
 #include <linux/slab.h>
 
 #include "../meta/meta.h"
@@ -86,7 +87,8 @@ int drbd_check_packet_aligned(struct drbd_peer_device *pd,
  * Pause while max-buffers are in use. Held writes are sure to proceed: they
  * wait for earlier writes and flushes, and those at worst for activity log
  * slots that P_PEER_ACK frees, which uses the control stream. For other writes
- * it is only a soft limit, as they may depend on packets that follow.
+ * it is only a soft limit, as they may depend on packets that follow. The hard
+ * one is in drbd_peer_req_alloc().
  */
 static int drbd_incoming_throttle(struct drbd_connection *conn)
 {
@@ -171,6 +173,9 @@ static int drbd_seq_wait(struct drbd_peer_device *pd, u32 seq)
 
 /* The receiver waits at this many writes; far above any max-epoch-size. */
 #define MAX_WRITES	65536
+
+/* It also waits once the writes hold this many pages beyond max-buffers. */
+#define EXTRA_PAGES	(SZ_64M / PAGE_SIZE)
 
 /* A batch ends at this size; a write counts as at least BATCH_MIN_BYTES. */
 #define BATCH_BYTES	SZ_128K
@@ -835,7 +840,9 @@ static struct drbd_peer_req *drbd_peer_req_alloc(struct drbd_connection *conn)
 
 	for (;;) {
 		writes = READ_ONCE(in->writes);
-		if (writes < MAX_WRITES)
+		if (writes < MAX_WRITES &&
+		    READ_ONCE(in->pages) <
+		    READ_ONCE(conn->conf.max_buffers) + EXTRA_PAGES)
 			req = kmem_cache_alloc(write_cache, gfp) ?:
 			      mempool_alloc(&in->pool, GFP_NOWAIT);
 		if (req)

@@ -1049,7 +1049,10 @@ void drbd_ahead_check(struct drbd_connection *conn, struct drbd_device *dev)
 	 */
 	if (fill && epoch->bytes >> SECTOR_SHIFT >= fill / 2)
 		drbd_epoch_close(epoch);
-	/* Only a state change can make a needed peer dispensable. */
+	/*
+	 * Keep a needed peer until quorum is next computed, which takes a state
+	 * change. Setting an option forces one.
+	 */
 	if (conn->conf.on_congestion == DRBD_CONGESTION_DISCONNECT &&
 	    conn->out.needed_at == conn->res->st.changes)
 		return;

@@ -7,11 +7,12 @@
  * that may sleep are derived from a snapshot of the old and new state and run
  * by a single worker, in commit order.
  *
- * If the snapshot cannot be allocated, the change goes to &drbd_states.spare,
- * and later changes are merged into it until the worker picks it up. Their
- * effects are still recorded change by change, and do not use the snapshot, so
- * only the log and netlink events miss the intermediate states. If the list
- * fills up, only the last of several equal effects is kept.
+ * If the snapshot cannot be allocated, or the worker is too far behind, the
+ * change goes to &drbd_states.spare, and later changes are merged into it until
+ * the worker picks it up. Their effects are still recorded change by change,
+ * and do not use the snapshot, so only the log and netlink events miss the
+ * intermediate states. If the list fills up, only the last of several equal
+ * effects is kept.
  */
 
 #include <linux/slab.h>
@@ -59,6 +60,12 @@ static void drbd_trace_change(struct drbd_states *st)
 
 /* Worker backlog at which changes requested by peers are throttled */
 #define MAX_BACKLOG	256
+/*
+ * Backlogs at which other work is refused, and at which changes are merged. The
+ * former is lower, so that events alone cannot cause the latter.
+ */
+#define REFUSE_BACKLOG	2048
+#define MERGE_BACKLOG	4096
 
 /* Deferred work of a state change */
 struct drbd_state_work {
@@ -478,12 +485,13 @@ static void drbd_state_change_work(struct kthread_work *work)
 /*
  * Queue @work on the state worker, ordered with respect to state changes. It
  * must end with drbd_states_work_done(). Returns false, without queueing, while
- * the spare is in use: later changes would overtake @work.
+ * the spare is in use: later changes would overtake @work. Likewise if the
+ * worker is too far behind, as a peer can cause an event with each packet.
  */
 bool drbd_states_queue(struct drbd_states *st, struct kthread_work *work)
 {
 	lockdep_assert_held(&st->lock);
-	if (st->spare->queued)
+	if (st->spare->queued || atomic_read(&st->backlog) >= REFUSE_BACKLOG)
 		return false;
 	atomic_inc(&st->backlog);
 	kthread_queue_work(st->worker, work);
@@ -622,7 +630,7 @@ static void drbd_state_change_queue_work(struct drbd_change *chg)
 	struct drbd_states *st = chg->st;
 	struct drbd_state_work *after = NULL;
 
-	if (!st->spare->queued)
+	if (!st->spare->queued && atomic_read(&st->backlog) < MERGE_BACKLOG)
 		after = drbd_state_work_alloc(st, st->s.nconn, st->s.ndev,
 					      GFP_ATOMIC | __GFP_NOWARN);
 	if (!after) {

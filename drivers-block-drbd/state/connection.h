@@ -47,6 +47,11 @@ struct drbd_reconcile_peer {
 	u64 answered;
 	/* mask of Primaries that the peer has lost while we still had them */
 	u64 gaps;
+	/*
+	 * mask of nodes that may have skipped writes that we got from the peer,
+	 * until its P_PEER_ACK names them
+	 */
+	u64 unconfirmed;
 	/* last lost node of which the peer has more writes than we do */
 	int lost;
 	u64 dagtag;	/* the peer's position in the write stream of @lost */

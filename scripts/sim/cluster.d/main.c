@@ -344,7 +344,7 @@ static void __noreturn run_job(struct tally *t, u64 seed, bool all, bool list)
 		if (deadline && time(NULL) >= deadline)
 			t->schedules = t->begun;
 		for (int i = 0; i < COUNTERS; i++)
-			t->count[i] += r->count[i];
+			t->count[i] = i == N_PEAK ? max(t->count[i], r->count[i]) : t->count[i] + r->count[i];
 		if (r->passed || is_ignored(r->class))
 			continue;
 		t->failed++;
@@ -377,6 +377,8 @@ static int run_many(u64 seed, u64 schedules, int jobs, bool all, bool list)
 	printf("cluster: %llu schedules, %llu failed; %llu s, %llu promotions, %llu crashes, %llu packets (%llu mutated), %llu writes (%llu excused), %llu reads (%llu excused); %llu split brains, %llu with data given up\n",
 	       t->ended, t->failed, n[N_SECONDS], n[N_PROMOTIONS], n[N_CRASHES], n[N_PACKETS], n[N_MUTATED], n[N_WRITES],
 	       n[N_EXCUSED], n[N_READS], n[N_STALE], n[N_SPLIT], n[N_RUINED]);
+	if (n[N_MUTATED])
+		hostile_print(n);
 	qsort(classes, t->n_classes, sizeof(*classes), class_compare);
 	for (struct class *c = classes; all && c < classes + t->n_classes; c++) {
 		printf("  failed %5lu  %s:", c->count, c->name);

@@ -9,12 +9,16 @@
 
 #include "meta/uuid_rules.h"
 #include "proto/packet_table.h"
+#include "state/connection.h"
 #include "transport/transport.h"
 
 struct chunk {
 	struct list_head list;
 	u64 due;
 	bool by_reference;
+	int mutated;		/* the counter for the packet with which it begins, or 0 */
+	int burst;		/* so many forged packets follow that of @head */
+	struct drbd_wire_header head;
 	size_t len, used;	/* no length: the end of the stream */
 	u8 data[];
 };
@@ -75,9 +79,7 @@ static struct chunk *chunk_new(size_t len)
 {
 	struct chunk *c = malloc(sizeof(*c) + len);
 
-	c->len = len;
-	c->used = 0;
-	c->by_reference = false;
+	*c = (struct chunk){ .len = len };
 	return c;
 }
 
@@ -108,19 +110,41 @@ static void pipe_truncate(struct pipe *p, bool all)
 	}
 }
 
+static bool is_connected(const struct socket_end *end)
+{
+	node_look(end->life->node);
+	return is_open(end) && end->life->node->view.connected & BIT(end->peer);
+}
+
+static bool chunk_forge(struct pipe *p, struct chunk *c);
+
+/* A mutated packet is never read ahead, so that it only counts if the driver gets as far as that. */
 static size_t pipe_read(struct pipe *p, struct iov_iter *to)
 {
 	size_t total = 0;
 
 	while (p->unread && iov_iter_count(to)) {
 		struct chunk *c = list_first_entry(&p->arrived, struct chunk, list);
-		size_t n = copy_to_iter(c->data + c->used, min(c->len - c->used, iov_iter_count(to)), to);
+		size_t n;
 
+		if (c->mutated && !c->used) {
+			if (total)
+				break;
+			if (is_connected(p->to)) {
+				world.count[N_RECEIVED]++;
+				world.count[c->mutated]++;
+			}
+			hostile_check_memory();
+		}
+		n = copy_to_iter(c->data + c->used, min(c->len - c->used, iov_iter_count(to)), to);
 		total += n;
 		p->unread -= n;
 		p->queued -= n;
 		c->used += n;
-		if (c->used == c->len) {
+		if (c->used == c->len && chunk_forge(p, c)) {
+			p->unread += c->len;
+			p->queued += c->len;
+		} else if (c->used == c->len) {
 			list_del(&c->list);
 			free(c);
 		}
@@ -273,7 +297,7 @@ bool net_loss_unnoticed(void)
 
 static struct drbd_wire_link wire_link = { .features = DRBD_FF_ALL };
 
-static u64 field_value(const u8 *at, int width)
+u64 field_value(const u8 *at, int width)
 {
 	u64 value = 0;
 
@@ -356,76 +380,6 @@ static void packet_check_uuids(struct pipe *p, const struct drbd_wire_header *he
 		from->misleading += body.uuids.node_mask & BIT(to->id) && to->view.vol[head->vnr].disk == DRBD_D_UP_TO_DATE;
 }
 
-static bool hostile_types[0x60];
-
-/* If all types were mutated alike, a connection would seldom get as far as the rare ones. */
-void net_draw_hostile_types(void)
-{
-	int one_in = 2 << draw(3);
-
-	for (int i = 0; i < ARRAY_SIZE(hostile_types); i++)
-		hostile_types[i] = !draw(one_in);
-}
-
-static u64 hostile_value(u64 value)
-{
-	static const u64 edges[] = { 0, 1, 31, 32, 511, 512, 4096, 1 << 20, 128 << 20, S32_MAX, U32_MAX, S64_MAX, U64_MAX };
-
-	switch (draw(6)) {
-	case 0: return edges[draw(ARRAY_SIZE(edges))];
-	case 1: return value + draw(17) - 8;
-	case 2: return value + 512 * (draw(17) - 8);
-	case 3: return value ^ 1ULL << draw(64);
-	case 4: return value ^ 1ULL << draw(24);
-	}
-	return draw(32);
-}
-
-static void field_mutate(u8 *at, int width)
-{
-	u64 value = hostile_value(field_value(at, width));
-
-	for (; width--; value >>= 8)
-		at[width] = value;
-}
-
-/* Mostly a field, as a broken header only ends the connection. */
-static void packet_mutate(const struct drbd_wire_header *head, u8 *header, const u8 *end)
-{
-	const struct drbd_wire_packet *packet = drbd_wire_packet(head->number), *other;
-	u8 *at = header + DRBD_WIRE_MAX_HEADER;
-	int pick = packet && packet->nfields ? draw(packet->nfields) : NONE;
-
-	world.count[N_MUTATED]++;
-	switch (draw(16)) {
-	case 0:
-		return field_mutate(header + 4, 2);	/* volume */
-	case 1:
-		return field_mutate(header + 8, 4);	/* length */
-	case 2 ... 4:
-		for (int tries = 0; packet && tries < 200; tries++) {
-			other = drbd_wire_packet(draw(ARRAY_SIZE(hostile_types)));
-			if (other && other->stream & packet->stream &&
-			    drbd_wire_fixed_size(&wire_link, other) == drbd_wire_fixed_size(&wire_link, packet))
-				header[7] = other->number;
-		}
-		return;
-	case 5 ... 6:
-		if (end > at)
-			field_mutate(at + draw(end - at), 1);
-		return;
-	}
-	for (int i = 0; i <= pick; i++) {
-		const struct drbd_wire_field *f = &packet->fields[i];
-
-		if (!drbd_wire_field_present(&wire_link, f))
-			continue;
-		if (i == pick && at + f->width <= end)
-			field_mutate(at, min_t(int, f->width, 8));
-		at += f->width;
-	}
-}
-
 /* Attempts to connect may come in a burst, but in the long run at two a second at most. */
 static void count_attempt(const struct life *life, int peer)
 {
@@ -467,7 +421,8 @@ static int chunk_inspect(struct pipe *p, struct chunk *c)
 		/* Each crash may cost a resync of the whole activity log, of each volume. */
 		for_each_volume(v)
 			sectors += world.sectors[v];
-		if (++world.count[N_PACKETS] > packets_to_connect() + 200 * n_ios + (4 + world.count[N_CRASHES]) * sectors)
+		if (++world.count[N_PACKETS] > packets_to_connect() + 200 * n_ios + (4 + world.count[N_CRASHES]) * sectors +
+					       20 * world.count[N_MUTATED])
 			failure("no rest: endless traffic", "%llu packets, the last from %s to n%d",
 				world.count[N_PACKETS], p->from->life->name, p->from->peer);
 		if (head.number == DRBD_P_TWOPC_PREPARE)
@@ -478,22 +433,66 @@ static int chunk_inspect(struct pipe *p, struct chunk *c)
 		}
 		packet_check_role(p, &head, c->data + at + size, end);
 		packet_check_uuids(p, &head, c->data + at + size, end);
-		hostile = world.hostile && size == DRBD_WIRE_MAX_HEADER && hostile_types[head.number % ARRAY_SIZE(hostile_types)];
-		if (hostile && draw(1000) < world.hostile) {
-			packet_mutate(&head, c->data + at, end);
-			say(1, "    mutated, now type 0x%x:", c->data[at + 7]);
-		}
+		hostile = world.hostile && size == DRBD_WIRE_MAX_HEADER;
+		c->mutated = hostile ? hostile_mutate(&wire_link, p->to->peer, p->from->peer, c->data, c->len) : 0;
+		if (c->mutated)
+			say(1, "    mutated:");
 		if (verbose)
 			packet_say(p, &head, c->data + at + size, end);
 		p->app_data = head.number == DRBD_P_DATA;
 		at += size + head.len;
 	}
 	p->payload = at > c->len ? at - c->len : 0;
-	if (!hostile || !whole || p->payload || draw(4000) >= world.hostile)
+	if (!hostile || !whole || p->payload || c->mutated || draw(40000) >= world.hostile)
 		return 1;
-	world.count[N_MUTATED]++;
 	say(1, "    that is lost or repeated");
 	return 2 * draw(2);
+}
+
+/* The bytes up to the end of the packet that is being sent */
+static size_t packet_left(const struct pipe *p, struct iov_iter from)
+{
+	u8 header[DRBD_WIRE_MAX_HEADER];
+
+	if (p->payload)
+		return p->payload;
+	if (copy_from_iter(header, sizeof(header), &from) < sizeof(header) || drbd_wire_header_size(header) != sizeof(header))
+		return SIZE_MAX;
+	return sizeof(header) + get_unaligned_be32(header + 8);
+}
+
+/* Put the next packet of its burst into @c. That waits until the last one was read, as many end the connection. */
+static bool chunk_forge(struct pipe *p, struct chunk *c)
+{
+	struct drbd_connection *conn;
+
+	if (!c->burst || !world.hostile || !is_connected(p->to))
+		return false;
+	conn = p->to->owner->transport.owner;
+	c->mutated = hostile_forge(&conn->link, p->to->peer, p->from->peer, p->stream + 1, &c->head, c->data, !--c->burst);
+	if (!c->mutated)
+		return false;
+	c->len = DRBD_WIRE_MAX_HEADER + c->head.len;
+	c->used = 0;
+	say(1, "    forged:");
+	if (verbose)
+		packet_say(p, &c->head, c->data + DRBD_WIRE_MAX_HEADER, c->data + c->len);
+	return true;
+}
+
+static void pipe_forge(struct pipe *p)
+{
+	int burst = world.hostile && !p->payload && is_connected(p->to) ? hostile_burst() : 0;
+	struct chunk *c;
+
+	if (!burst)
+		return;
+	c = chunk_new(2 * PAGE_SIZE);
+	c->burst = burst;
+	if (chunk_forge(p, c))
+		pipe_push(p, c);
+	else
+		free(c);
 }
 
 /* ---- the transport class ---- */
@@ -682,11 +681,12 @@ static int net_send(struct drbd_transport *t, enum drbd_stream stream, struct io
 			len = min3(len, p->payload, (size_t)world.net_buffer);
 		else if (!p->payload && from->is_bvec)	/* a header has its own segment */
 			len = from->bvec[from->iov_offset == from->bvec->bv_len].bv_len;
-		c = chunk_new(len);
+		c = chunk_new(world.hostile ? min(len, packet_left(p, *from)) : len);
 		c->by_reference = flags & DRBD_SEND_ZEROCOPY && p->app_data;
 		copy_from_iter(c->data, c->len, from);
 		for (copies = chunk_inspect(p, c); copies; copies--)
 			pipe_push(p, copies == 1 ? c : memcpy(chunk_new(c->len), c, sizeof(*c) + c->len));
+		pipe_forge(p);
 	}
 	if (stream == DRBD_DATA_STREAM)
 		clear_bit(DRBD_TRANSPORT_CONGESTED, &t->flags);

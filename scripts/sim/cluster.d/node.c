@@ -7,6 +7,7 @@
 #include "world.h"
 
 #include "meta/superblock_rules.h"
+#include "net/net.h"
 #include "state/connection.h"
 #include "state/resource.h"
 #include "state/vector_rules.h"
@@ -219,6 +220,27 @@ u64 node_received(struct node *n, int vol)
 		sectors += dump.state.received;
 	}
 	return sectors;
+}
+
+/* Send packets that are valid, but that no driver would send so often. */
+void node_flood(struct life *life, int peer, u64 times, bool state)
+{
+	struct drbd_connection *conn = life->res ? xa_load(&life->res->connections, peer) : NULL;
+	struct drbd_peer_device *pd = conn ? drbd_peer_device_find(conn, 0) : NULL;
+	struct drbd_wire_state wire = {};
+	struct drbd_states *st;
+
+	if (!pd)
+		return;
+	st = &life->res->st;
+	scoped_guard(spinlock_irq, &st->lock)
+		drbd_state_to_wire(&st->s, drbd_states_dev(st, 0), drbd_states_conn(st, peer), DRBD_OLD, &wire);
+	for (u64 i = 0; i < (state ? 2 * times : times); i++) {
+		wire.user_isp = !wire.user_isp;
+		if (state ? drbd_send_state(pd, wire) : drbd_send_uuids(pd, 0))
+			break;
+	}
+	drbd_peer_device_put(pd);
 }
 
 /* Is verify-alg as configured, for all peers? */

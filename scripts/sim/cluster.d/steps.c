@@ -258,6 +258,19 @@ static void do_expect(struct step *s)
 		unrest_failure(why, s->text);
 }
 
+/* The first such step only takes the measure. */
+static void do_memory(struct step *s)
+{
+	static size_t before;
+	long more;
+
+	before = before ?: sim_allocated_bytes();
+	more = (long)(sim_allocated_bytes() - before) / 1024;
+	say(1, "%ld KiB more are allocated", more);
+	if (more > (long)s->number[0])
+		failure("unbounded memory", "%ld KiB more than before", more);
+}
+
 static void do_start(struct step *s)
 {
 	const struct drbd_new_uuid_parms skip = { .clear_bitmap = true }, force = { .force_resync = true };
@@ -454,6 +467,11 @@ static void do_flap_quorum(struct life *life, struct step *s)
 		opts.quorum = i % 2 ? DRBD_QUORUM_OFF : DRBD_QUORUM_ALL;
 		ADMIN(life, NONE, NONE, resource_options, &change);
 	}
+}
+
+static void do_flood(struct life *life, struct step *s)
+{
+	node_flood(life, s->peer->id, s->number[0], flag(s, "state"));
 }
 
 static void do_attach(struct life *life, struct step *s)
@@ -767,7 +785,7 @@ static void do_nomem(struct step *s)
 static void do_hostile(struct step *s)
 {
 	world.hostile = s->number[0];
-	net_draw_hostile_types();
+	hostile_draw_types();
 	judge_ruin("the peers are hostile");
 }
 
@@ -810,7 +828,9 @@ static void load_thread(void *arg)
 
 		io.count = 8 * (flag(s, "large") && !draw(4) ? 1 + draw(draw(8) ? 16 : 256) : 1);
 		io.sector = 8 * (flag(s, "spread") ? draw(blocks) : draw(16));
-		if (flag(s, "discard") && !draw(5)) {
+		if (flag(s, "stream")) {
+			io = (struct io){ .kind = IO_WRITE, .sector = i * 2048 % world.sectors[0], .count = 2048 };
+		} else if (flag(s, "discard") && !draw(5)) {
 			io.kind = draw(2) ? IO_DISCARD : IO_ZERO;
 		} else if (flag(s, "flush") && !draw(5)) {
 			io = (struct io){ .kind = IO_FLUSH, .vol = io.vol };
@@ -856,12 +876,14 @@ static const struct verb verbs[] = {
 	  "mirrored: takes volume 0 of all peers for UpToDate; partial: has received less than the size of volume 0; "
 	  "marked: has bits in volume 0; unmarked: has none; alg: verify-alg is unchanged; steady: no P_STATE has contradicted the role of its last COMMIT; "
 	  "compatible: has sent no UUIDs that only this driver would understand", do_expect },
+	{ "memory", "#", "fail if all nodes together have allocated more than so many KiB since the first such step", do_memory },
 	{ "read", "v##", "sector and count; all requests go to each Primary, and are not waited for", do_io },
 	{ "write", "v## [fua] [preflush]", "", do_io },
 	{ "zero", "v##", "", do_io },
 	{ "discard", "v##", "", do_io },
 	{ "flush", "v", "", do_io },
-	{ "load", "## [large] [spread] [unaligned] [discard] [flush]", "so many requests, so many us apart", do_load },
+	{ "load", "## [large] [spread] [unaligned] [discard] [flush] [stream]",
+	  "so many requests, so many us apart; stream: sequential writes of 1 MiB", do_load },
 	{ "peek", "Nv##", "open read-only, read, close", do_peek },
 	{ "open", "Nv", "for writing, which may promote", .command = do_open },
 	{ "close", "N", "", .command = do_close },
@@ -878,6 +900,8 @@ static const struct verb verbs[] = {
 	{ "extra-volume", "N#", "new-minor and del-minor, so many times", .command = do_extra_volume },
 	{ "listen", "N#", "get the initial state for events, so many times", .command = do_listen },
 	{ "flap-quorum", "N#", "set quorum to all and off, so many times", .command = do_flap_quorum },
+	{ "flood", "Np# [state]", "send the UUIDs of volume 0 so many times; state: or that its resync is paused and resumed",
+	  .command = do_flood },
 	{ "attach", "Nv [discard]", "discard: --discard-my-data", .command = do_attach },
 	{ "detach", "Nv [force]", "like the next three, fail and replace: not the last good disk", .command = do_detach },
 	{ "del-minor", "Nv", "as soon as it is Diskless; up creates it again", .command = do_del_minor },
@@ -912,7 +936,7 @@ static const struct verb verbs[] = {
 	{ "fail", "nv# [read] [write] [flush] [meta]", "so many of the next such requests", do_fail },
 	{ "hang", "n#", "the disks, for ms", do_hang },
 	{ "nomem", "## [rescuer]", "per cent of allocations fail, for ms; rescuer: each workqueue runs one item at a time", do_nomem },
-	{ "hostile", "#", "draw some types of packets; so many of 1000 of those are mutated", do_hostile },
+	{ "hostile", "#", "draw some types of packets; mutate and forge those, with a density of up to 1000", do_hostile },
 };
 
 void schedule_list_steps(FILE *to)
@@ -1249,6 +1273,31 @@ static bool may_lack_redundancy(const struct node *n)
 	return false;
 }
 
+static void expel_job(struct life *life, void *left)
+{
+	disconnect_job(life, NULL);
+	*(u32 *)left &= ~ID(life->node);
+}
+
+/* The teardown would hide a hang that only a forced detach or a signal ends. */
+static void expel_hostile_peers(void)
+{
+	static u32 left;
+	u64 end = sim_now() + 120 * SEC;
+
+	for_each_member(n) {
+		left |= n->life ? ID(n) : 0;
+		if (n->life)
+			job_start(n->life, "disconnect", expel_job, &left);
+	}
+	for (; left; sim_sleep(100 * MSEC)) {
+		for_each_member(n)
+			left &= n->life ? ~0U : ~ID(n);
+		if (left && sim_now() > end)
+			failure("disconnect --force hangs", "on the nodes 0x%x", left);
+	}
+}
+
 static void finish(void)
 {
 	int primaries = 0, pick = draw(hweight32(world.nodes));
@@ -1274,6 +1323,8 @@ static void finish(void)
 		stale |= n->view.primary && judge_is_stale(n);
 	}
 	world.hostile = 0;
+	if (hostile)
+		expel_hostile_peers();
 	fine = !hostile;
 	if (fine && primaries == 1 && !stale && !world.partial_mesh)
 		fine = come_to_rest(true, "the faults have ended; the Primary stays");
@@ -1333,8 +1384,8 @@ void schedule_run(char **lines, int count)
 		started |= !s->verb->setup;
 		say(s->verb->setup ? 2 : 1, "-- %s", lines[i]);
 		step_run(s);
-		if (world.hostile && sim_allocated_bytes() > 256 << 20)
-			failure("unbounded memory", "%zu bytes", sim_allocated_bytes());
+		if (world.hostile)
+			hostile_check_memory();
 	}
 	if (!started)
 		bad_schedule("start", "missing");

@@ -145,9 +145,15 @@ struct io {
 	struct completion done;
 };
 
+#define PACKET_TYPES	0x60
+#define PACKET_PARTS	20
+
 enum counter {
 	N_WRITES, N_EXCUSED, N_READS, N_STALE, N_PROMOTIONS, N_CRASHES, N_PACKETS, N_MUTATED, N_SPLIT, N_RUINED, N_SECONDS,
-	COUNTERS
+	N_RECEIVED,	/* mutated packets that a Connected node has read */
+	N_PEAK,		/* allocated bytes; a maximum, not a sum */
+	N_PARTS,	/* N_RECEIVED by type and mutated part */
+	COUNTERS = N_PARTS + PACKET_TYPES * PACKET_PARTS
 };
 
 struct world {
@@ -163,7 +169,7 @@ struct world {
 	u64 net_latency, net_buffer, disk_latency, helper_latency, helper_minimum;
 	u64 max_protocol;		/* each node takes its peers for no newer than this */
 	bool day0, torn, lossy, overlap, reckless, may_force, partial_mesh;
-	int hostile;			/* packets of 1000 that are mutated */
+	int hostile;			/* how dense the mutations are, up to 1000 */
 	int nomem;			/* allocations of 100 that fail */
 	u64 nomem_until;
 	u64 progress;			/* time of the last write to a data area, or of cleared bits */
@@ -205,6 +211,18 @@ char *plan_draw(u64 seed, const struct plan_limits *limits);
 /* steps.c */
 void schedule_run(char **lines, int count);
 void schedule_list_steps(FILE *to);
+
+/* hostile.c */
+struct drbd_wire_link;
+struct drbd_wire_header;
+
+void hostile_draw_types(void);
+int hostile_mutate(const struct drbd_wire_link *link, int from, int to, u8 *header, size_t len);
+int hostile_burst(void);
+int hostile_forge(const struct drbd_wire_link *link, int from, int to, int stream, struct drbd_wire_header *head, u8 *header,
+		  bool last);
+void hostile_check_memory(void);
+void hostile_print(const u64 *count);
 
 /* rest.c */
 extern char unrest[200];
@@ -258,6 +276,7 @@ void node_down(struct life *life, void *unused);
 int node_attach(struct life *life, int vol, bool discard);
 u64 node_received(struct node *n, int vol);
 bool node_resync_pending(struct node *n, int vol, int peer);
+void node_flood(struct life *life, int peer, u64 times, bool state);
 bool node_has_verify_alg(struct node *n);
 bool node_out_of_sync(struct node *n, int vol, int peer, u64 *sectors);
 u64 marked_sectors(void);
@@ -271,7 +290,7 @@ void listener_join(struct life *life);
 /* net.c */
 void net_init(void);
 void net_exit(void);
-void net_draw_hostile_types(void);
+u64 field_value(const u8 *at, int width);
 void net_block(int from, int to, bool blocked);
 void net_stall(int from, int to, int stream, u64 ns);
 void net_reset(struct life *life, int peer);
