@@ -409,6 +409,10 @@ static void handshake_weak_quorum_wait_test(struct kunit *test)
 	drbd_uuid_handshake(h, &r);
 	KUNIT_EXPECT_EQ(test, r.outcome, DRBD_OUTCOME_DISCONNECT);
 	KUNIT_EXPECT_EQ(test, r.notices, SB_NOTICE);
+	h->sb.peer_quorate = false;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.outcome, RETRY);
+	h->sb.peer_quorate = true;
 	h->revert_overdue = false;
 	drbd_uuid_handshake(h, &r);
 	KUNIT_EXPECT_EQ(test, r.outcome, RETRY);
