@@ -85,6 +85,7 @@ drbd-y += cluster/handshake_84.o
 drbd-y += cluster/handshake_rules.o
 drbd-y += cluster/netns.o
 drbd-y += cluster/objects.o
+drbd-y += cluster/received_rules.o
 drbd-y += cluster/reconcile.o
 drbd-y += cluster/recover.o
 drbd-y += cluster/resize.o

@@ -418,6 +418,26 @@ static void handshake_weak_quorum_wait_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, r.outcome, RETRY);
 }
 
+/* When that wait ends in a tie, a policy could prefer the unused generation. */
+static void handshake_weak_quorum_policy_test(struct kunit *test)
+{
+	static const struct hs_row split = { "", "C=b B=c n1=0", "C=a B=c n1=0", .proto = 124,
+					     .policy = { DRBD_ASB_DISCARD_LOCAL } };
+	struct drbd_handshake *h = make_handshake(test, &split);
+	struct drbd_handshake_result r;
+
+	h->revert_overdue = true;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.notices, SB_SOLVED);
+	h->sb.quorum = true;
+	h->sb.quorate = true;
+	h->sb.peer_quorate = true;
+	h->weak_quorum = true;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.outcome, DRBD_OUTCOME_DISCONNECT);
+	KUNIT_EXPECT_EQ(test, r.notices, SB_NOTICE);
+}
+
 /* The peer has got one of two unconfirmed generations, which is in a slot. */
 static void handshake_revert_two_test(struct kunit *test)
 {
@@ -1237,6 +1257,7 @@ static struct kunit_case handshake_cases[] = {
 	KUNIT_CASE(handshake_attach_good_secondary_test),
 	KUNIT_CASE(handshake_unused_wait_test),
 	KUNIT_CASE(handshake_weak_quorum_wait_test),
+	KUNIT_CASE(handshake_weak_quorum_policy_test),
 	KUNIT_CASE(handshake_revert_two_test),
 	KUNIT_CASE(handshake_revert_history_test),
 	KUNIT_CASE(handshake_fenced_unused_test),

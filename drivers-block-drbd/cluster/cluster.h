@@ -288,6 +288,8 @@ void drbd_find_sync_source(struct drbd_device *dev);
 
 /* reconcile.c */
 int drbd_send_lost_primary(struct drbd_connection *conn);
+void drbd_reconcile_note_gap(struct drbd_connection *writer, int node,
+			     u64 dagtag);
 void drbd_reconcile_peer_lost(struct drbd_connection *conn);
 void drbd_reconcile_peer_deleted(struct drbd_connection *lost);
 int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag);

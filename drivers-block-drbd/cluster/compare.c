@@ -350,27 +350,28 @@ void drbd_find_sync_source(struct drbd_device *dev)
 {
 	struct drbd_handshake *h __free(kfree) =
 		kmalloc_obj(*h, GFP_NOIO | __GFP_NOFAIL);
+	struct drbd_uuid_env *env __free(kfree) =
+		kmalloc_obj(*env, GFP_NOIO | __GFP_NOFAIL);
 	struct drbd_states *st = &dev->res->st;
 	enum drbd_strategy best = DRBD_UNRELATED_DATA;
 	struct drbd_peer_device *pd, *from = NULL;
 	struct drbd_uuid_decision with;
-	struct drbd_uuid_env env;
 	struct drbd_change chg;
 	enum drbd_repl repl;
 	bool may_upgrade;
 	int d, n;
 
 	spin_lock_irq(&st->lock);
-	drbd_volume_uuid_env(dev, &env);
-	for (n = 0; env.disk >= DRBD_D_INCONSISTENT && n < DRBD_NODES; n++) {
+	drbd_volume_uuid_env(dev, env);
+	for (n = 0; env->disk >= DRBD_D_INCONSISTENT && n < DRBD_NODES; n++) {
 		pd = drbd_device_peer(dev, n);
 		if (!pd || !pd->uuids_valid ||
-		    !drbd_uuid_connected(&env.peer[n]) ||
-		    env.peer[n].disk != DRBD_D_UP_TO_DATE)
+		    !drbd_uuid_connected(&env->peer[n]) ||
+		    env->peer[n].disk != DRBD_D_UP_TO_DATE)
 			continue;
 		drbd_handshake_init_compare(pd, h);
 		drbd_uuid_compare(&h->c, &with);
-		drbd_uuid_disk_override(&h->c, env.disk, DRBD_D_UP_TO_DATE,
+		drbd_uuid_disk_override(&h->c, env->disk, DRBD_D_UP_TO_DATE,
 					&with);
 		if (drbd_strategy_preference(with.strategy) >
 		    drbd_strategy_preference(best) ||
@@ -385,11 +386,11 @@ void drbd_find_sync_source(struct drbd_device *dev)
 	d = drbd_states_dev(st, dev->volume);
 	if (d >= 0)
 		st->s.dev[d].old.try_resync_from = DRBD_NO_NODE;
-	may_upgrade = drbd_uuid_may_upgrade_disk(&dev->uuids, &env);
+	may_upgrade = drbd_uuid_may_upgrade_disk(&dev->uuids, env);
 	spin_unlock_irq(&st->lock);
 	if (!from)
 		return;
-	repl = env.peer[from->conn->node_id].repl;
+	repl = env->peer[from->conn->node_id].repl;
 	if (best == DRBD_NO_SYNC && may_upgrade) {
 		drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
 		chg.cause = "compare-uuids";

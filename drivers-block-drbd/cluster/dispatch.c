@@ -440,7 +440,6 @@ static const struct drbd_net_ops net_ops = {
 };
 
 static const struct drbd_meta_ops meta_ops = {
-	.abort_requests = drbd_req_abort,
 	.forget_acks = drbd_req_forget_peer,
 	.schedule_resync_request = drbd_resync_request_schedule,
 	.both_up_to_date = drbd_resync_both_up_to_date,

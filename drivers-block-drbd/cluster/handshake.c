@@ -253,6 +253,8 @@ void drbd_connect_commit(struct drbd_connection *conn)
 	drbd_connect_propose(conn, true);
 	unfence = drbd_state_fencer_returns(&st->s);
 	conn->connects++;
+	/* After a restart, the peer may count from a lower dagtag. */
+	conn->reconcile.skipped_at = 0;
 	WRITE_ONCE(conn->handshakes, 0);
 	/* Keep it for the next connection if this one has failed meanwhile. */
 	if (c >= 0 && st->s.conn[c].old.cstate == DRBD_C_CONNECTING)

@@ -398,6 +398,7 @@ struct drbd_device *drbd_device_create(struct drbd_resource *res, u32 minor,
 	INIT_LIST_HEAD(&dev->opened_by);
 	init_completion(&dev->local_idle);
 	INIT_DELAYED_WORK(&dev->ask_work, drbd_resync_request_work);
+	INIT_WORK(&dev->confirm_work, drbd_new_uuid_confirm_work);
 	INIT_WORK(&dev->release_work, drbd_volume_release_disk);
 	err = -ENOMEM;
 	dev->reads = alloc_percpu_gfp(struct drbd_read_counters, GFP_NOIO);
@@ -466,6 +467,7 @@ void drbd_device_stop(struct drbd_device *dev)
 		;
 	flush_work(&dev->unblock_work);
 	flush_work(&dev->discard_work);
+	flush_work(&dev->confirm_work);
 	/* Not under res->conf, which a before-resync helper may wait for. */
 	drbd_for_each_connection(res, conn) {
 		pd = drbd_peer_device_find(conn, dev->volume);

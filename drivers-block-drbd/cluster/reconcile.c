@@ -9,6 +9,7 @@
 
 #include <linux/slab.h>
 
+#include "../io/epoch_rules.h"
 #include "../meta/meta.h"
 #include "../meta/uuid_rules.h"
 #include "../net/net.h"
@@ -189,6 +190,20 @@ drbd_reconcile_compare(struct drbd_connection *conn, struct drbd_handshake *h,
 	return what;
 }
 
+/*
+ * A connect gives @node the dagtag of @writer, but not the writes that it has
+ * missed. Don't rely on that until a write after @dagtag has reached @node.
+ */
+void drbd_reconcile_note_gap(struct drbd_connection *writer, int node,
+			     u64 dagtag)
+{
+	lockdep_assert_held(&writer->res->st.lock);
+
+	writer->reconcile.unconfirmed |= drbd_node_mask(node);
+	if (drbd_dagtag_newer_or_equal(dagtag, writer->reconcile.skipped_at))
+		writer->reconcile.skipped_at = dagtag;
+}
+
 /* The peer has the writes of @lost up to @dagtag. */
 static void drbd_reconcile_start(struct drbd_connection *conn,
 				 struct drbd_connection *lost, u64 dagtag)
@@ -196,7 +211,6 @@ static void drbd_reconcile_start(struct drbd_connection *conn,
 	const struct drbd_handshake_result clear = {
 		.bitmap.op = DRBD_BITMAP_CLEAR,
 	};
-	u64 primary = drbd_node_mask(lost->node_id);
 	u64 peer = drbd_node_mask(conn->node_id);
 	struct drbd_states *st = &conn->res->st;
 	struct drbd_peer_device *pd;
@@ -226,8 +240,7 @@ static void drbd_reconcile_start(struct drbd_connection *conn,
 		pd->unreconciled = false;
 		if (what == DRBD_RECONCILE_CLEAR) {
 			/* Keep the bits: the peer may have skipped writes. */
-			if (conn->reconcile.gaps & primary ||
-			    lost->reconcile.unconfirmed & peer)
+			if (lost->reconcile.unconfirmed & peer)
 				pd->dev->synced |= peer;
 			continue;
 		}
@@ -237,7 +250,7 @@ static void drbd_reconcile_start(struct drbd_connection *conn,
 		sp->new.reconcile_running = true;
 	}
 	if (what != DRBD_RECONCILE_NONE)
-		conn->reconcile.gaps &= ~primary;
+		lost->reconcile.unconfirmed &= ~peer;
 	drbd_change_end(&chg);
 	kfree(h);
 	if (what != DRBD_RECONCILE_CLEAR ||
@@ -447,7 +460,8 @@ int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag)
 		scoped_guard(spinlock_irq, &conn->res->st.lock)
 			drbd_reconcile_check_done(conn->res);
 	} else {
-		conn->reconcile.gaps |= drbd_node_mask(lost);
+		scoped_guard(spinlock_irq, &conn->res->st.lock)
+			drbd_reconcile_note_gap(from, conn->node_id, dagtag);
 		drbd_for_each_peer_device(conn, pd) {
 			drbd_flush_source_lost_primary(pd, lost);
 			drbd_reconcile_decline(pd);

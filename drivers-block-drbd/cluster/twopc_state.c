@@ -339,18 +339,14 @@ static void drbd_twopc_set_peer_role(struct drbd_states *st, int peer,
 							DRBD_ROLE_SECONDARY;
 }
 
-/*
- * If writes of @writer still wait for P_PEER_ACK here, @node gets their dagtag
- * with this connect, but perhaps not their data. Until a P_PEER_ACK names
- * @node, drbd_reconcile_start() must not rely on that dagtag.
- */
+/* @node may lack the writes of @writer that still wait for P_PEER_ACK here. */
 static void drbd_twopc_note_joined(struct drbd_resource *res, int writer,
 				   int node)
 {
 	struct drbd_connection *conn = xa_load(&res->connections, writer);
 
 	if (conn && !list_empty(&conn->in.order))
-		conn->reconcile.unconfirmed |= drbd_node_mask(node);
+		drbd_reconcile_note_gap(conn, node, conn->in.dagtag.last);
 }
 
 /* Two other nodes connect, which can change their disks before they tell us. */

@@ -852,6 +852,25 @@ static void drbd_peer_req_update_bitmap(struct drbd_peer_req *req, bool acked,
 }
 
 /*
+ * @nodes get the writes of @conn again, and any that they have skipped have set
+ * bits by now. Without bits, a reconciliation can rely on their dagtags.
+ */
+static void drbd_confirm_nodes(struct drbd_connection *conn, u64 nodes)
+{
+	unsigned long due = conn->reconcile.unconfirmed & nodes, volume;
+	struct drbd_device *dev;
+	int node;
+
+	for_each_set_bit(node, &due, DRBD_NODES) {
+		xa_for_each(&conn->res->devices, volume, dev) {
+			if (drbd_oos_from_writes(dev, node))
+				nodes &= ~drbd_node_mask(node);
+		}
+	}
+	conn->reconcile.unconfirmed &= ~nodes;
+}
+
+/*
  * Handle P_PEER_ACK: the nodes in its mask have all writes up to its dagtag.
  * Fails with -EPROTO if we have started one of them and not acknowledged it.
  * Held writes have no dagtag yet, and are left alone. Any context.
@@ -868,7 +887,6 @@ int drbd_got_peer_ack(struct drbd_connection *conn, u32 number, int volume,
 	int rv = 0;
 
 	spin_lock_irqsave(&st->lock, irq);
-	conn->reconcile.unconfirmed &= ~nodes;
 	list_for_each_entry_safe(req, next, &conn->in.order, order) {
 		/* The write with @dagtag may have been rejected and freed. */
 		if (req->stage == DRBD_PEER_REQ_HELD ||
@@ -882,6 +900,8 @@ int drbd_got_peer_ack(struct drbd_connection *conn, u32 number, int volume,
 		drbd_peer_req_update_bitmap(req, true, nodes, &cache);
 		drbd_peer_req_free(req);
 	}
+	if (!drbd_dagtag_newer_or_equal(conn->reconcile.skipped_at, dagtag))
+		drbd_confirm_nodes(conn, nodes);
 	spin_unlock_irqrestore(&st->lock, irq);
 	drbd_incoming_wake(conn);
 	if (rv)

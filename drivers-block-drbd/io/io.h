@@ -228,7 +228,7 @@ void drbd_req_dec_in_flight(struct drbd_req *req);
 void drbd_req_end_master(struct drbd_req *req, blk_status_t status);
 void drbd_req_collect_local(struct drbd_req *req);
 void drbd_req_hold_pages(struct drbd_req *req, bool hold);
-void drbd_req_abort(struct drbd_device *dev);
+bool drbd_req_abort(struct drbd_device *dev);
 void drbd_req_event(struct drbd_req *req, enum drbd_request_event event,
 		    int node, bool hold);
 void drbd_req_walk(struct drbd_resource *res, enum drbd_request_event event,
@@ -271,6 +271,8 @@ void drbd_new_uuid_after_conn_loss(struct drbd_device *dev, bool rebooted);
 void drbd_outdate_disk(struct drbd_device *dev, const char *cause);
 void drbd_cancel_new_uuid(struct drbd_device *dev);
 bool drbd_new_uuid_succeeds(struct drbd_device *dev, u64 weak);
+void drbd_new_uuid_used(struct drbd_device *dev, u64 dagtag, u64 acked);
+void drbd_new_uuid_confirm_work(struct work_struct *work);
 u64 drbd_absent_disks(struct drbd_device *dev, enum drbd_disk least);
 void drbd_expose_later_uuid(struct drbd_device *dev);
 void drbd_send_uuids_to_connected(struct drbd_device *dev, u64 nodes, u64 flags,

@@ -13,6 +13,7 @@
  */
 
 #include <linux/random.h>
+#include <linux/workqueue.h>
 
 #include "../meta/meta.h"
 #include "../net/net.h"
@@ -229,6 +230,40 @@ static u64 drbd_uuid_unconfirmed_peers(const struct drbd_uuids *ids)
 }
 
 /*
+ * The write with @dagtag has succeeded, and the peers in @acked have received
+ * it. If it follows our new UUID, that counts as their confirmation. The real
+ * one takes the data stream, which acks can overtake, and may never arrive. If
+ * the disk of such a peer were then replaced, revert_unused_generation() would
+ * give up this write.
+ */
+void drbd_new_uuid_used(struct drbd_device *dev, u64 dagtag, u64 acked)
+{
+	struct drbd_uuids *ids = &dev->uuids;
+	bool same = drbd_uuid_equal(dev->sent_uuid, ids->current_uuid);
+	int node;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	if (drbd_dagtag_newer_or_equal(dev->sent_dagtag, dagtag))
+		return;
+	dev->sent_uuid = 0;
+	acked &= drbd_uuid_unconfirmed_peers(ids);
+	if (!same || !acked)
+		return;
+	for (node = 0; node < DRBD_NODES; node++) {
+		if (acked & drbd_node_mask(node))
+			ids->slots[node].confirmed = 0;
+	}
+	dev->md_dirty = true;
+	queue_work(drbd_wait_wq, &dev->confirm_work);
+}
+
+void drbd_new_uuid_confirm_work(struct work_struct *work)
+{
+	drbd_md_sync(container_of(work, struct drbd_device, confirm_work));
+}
+
+/*
  * Another Primary sends a new UUID. Can ours, which is still being stored, be
  * its successor? If we dropped ours, and the disk failed, it could be left with
  * a UUID that no peer knows. Ours must leave behind all the @weak disks too.
@@ -326,7 +361,7 @@ static bool drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 	struct drbd_uuid_env env;
 	u64 unconfirmed = 0;
 	bool made = false;
-	u64 old, weak;
+	u64 old, uuid, weak;
 
 	spin_lock_irq(&st->lock);
 	if (!drbd_claim_rotation(dev, forced, true)) {
@@ -358,6 +393,7 @@ static bool drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 	 */
 	if (!made && drbd_uuid_authoritative(&env))
 		unconfirmed = drbd_uuid_unconfirmed_peers(&dev->uuids);
+	uuid = dev->uuids.current_uuid;
 	spin_unlock_irq(&st->lock);
 	drbd_send_uuids_to_connected(dev, unconfirmed,
 				     DRBD_UUID_FLAG_NEW_DATAGEN, 0, 0);
@@ -372,6 +408,10 @@ static bool drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 	drbd_send_uuids_to_connected(dev, ~0ULL,
 				     forced ? 0 : DRBD_UUID_FLAG_NEW_DATAGEN,
 				     0, 0);
+	scoped_guard(spinlock_irq, &st->lock) {
+		dev->sent_uuid = uuid;
+		dev->sent_dagtag = dev->res->dagtag.now;
+	}
 	return true;
 }
 

@@ -836,13 +836,13 @@ static struct drbd_peer_req *drbd_peer_req_alloc(struct drbd_connection *conn)
 	const gfp_t gfp = GFP_NOIO | __GFP_NORETRY | __GFP_NOWARN;
 	struct drbd_incoming *in = &conn->in;
 	struct drbd_peer_req *req = NULL;
-	u32 writes;
+	u32 writes, pages;
 
 	for (;;) {
 		writes = READ_ONCE(in->writes);
+		pages = READ_ONCE(in->pages);
 		if (writes < MAX_WRITES &&
-		    READ_ONCE(in->pages) <
-		    READ_ONCE(conn->conf.max_buffers) + EXTRA_PAGES)
+		    pages < READ_ONCE(conn->conf.max_buffers) + EXTRA_PAGES)
 			req = kmem_cache_alloc(write_cache, gfp) ?:
 			      mempool_alloc(&in->pool, GFP_NOWAIT);
 		if (req)
@@ -852,8 +852,8 @@ static struct drbd_peer_req *drbd_peer_req_alloc(struct drbd_connection *conn)
 			return NULL;
 		/* There is no wakeup for free memory. */
 		wait_event_idle_timeout(conn->res->st.wait,
-					READ_ONCE(in->writes) != writes,
-					HZ / 10);
+					READ_ONCE(in->writes) != writes ||
+					READ_ONCE(in->pages) != pages, HZ / 10);
 	}
 }
 

@@ -841,7 +841,10 @@ static bool drbd_any_peer_stalled(struct drbd_resource *res)
 	return false;
 }
 
-/* Runs once a second for as long as there is anything to watch. */
+/*
+ * Runs once a second for as long as there is anything to watch, and at once if
+ * drbd_fail_disk() leaves requests to abort.
+ */
 void drbd_timeout_work(struct work_struct *work)
 {
 	struct drbd_resource *res =
@@ -856,8 +859,10 @@ void drbd_timeout_work(struct work_struct *work)
 		more |= drbd_target_timeout_check(conn);
 		more |= drbd_outdating_timeout_check(conn);
 	}
-	drbd_for_each_device(res, dev)
-		more |= drbd_disk_timeout_check(dev);
+	drbd_for_each_device(res, dev) {
+		if (!drbd_req_abort(dev))
+			more |= drbd_disk_timeout_check(dev);
+	}
 	spin_lock_irq(&res->st.lock);
 	more |= !list_empty(&res->log);
 	res->peer_stalled = drbd_any_peer_stalled(res);

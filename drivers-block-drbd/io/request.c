@@ -11,6 +11,7 @@
 #include <linux/bio.h>
 #include <linux/hashtable.h>
 #include <linux/mempool.h>
+#include <linux/sched.h>
 #include <linux/slab.h>
 
 #include "../meta/meta.h"
@@ -265,9 +266,10 @@ static void drbd_req_replace_intervals(struct drbd_req *req)
 	}
 }
 
-/* Has a peer acknowledged the write? With protocol A, none does. */
-static bool drbd_req_peer_acked(struct drbd_req *req)
+/* Mask of the peers that have acknowledged the write; none with protocol A */
+static u64 drbd_req_acked_peers(struct drbd_req *req)
 {
+	u64 nodes = 0;
 	int node;
 
 	drbd_request_for_each_peer(&req->r, node) {
@@ -275,9 +277,9 @@ static bool drbd_req_peer_acked(struct drbd_req *req)
 
 		if (net & DRBD_REQ_NET_OK &&
 		    net & (DRBD_REQ_EXP_RECV_ACK | DRBD_REQ_EXP_WRITE_ACK))
-			return true;
+			nodes |= drbd_node_mask(node);
 	}
-	return false;
+	return nodes;
 }
 
 /*
@@ -311,14 +313,14 @@ static bool drbd_req_untracked(struct drbd_req *req,
 	 * all completed writes. The barrier of the retry confirms it.
 	 */
 	if (drbd_req_awaits_uuid_ack(req->dev, req->epoch) &&
-	    drbd_req_peer_acked(req))
+	    drbd_req_acked_peers(req))
 		return true;
 	/* Our disk was attached later; its sync source may lack the write. */
 	if (io->disk == DRBD_D_UP_TO_DATE && !(req->r.state & local))
 		return true;
 	/* The nodes that have quorum now may lack this write, or undo it. */
 	if (io->suspended && !io->quorate &&
-	    (io->disk != DRBD_D_UP_TO_DATE || drbd_req_peer_acked(req)))
+	    (io->disk != DRBD_D_UP_TO_DATE || drbd_req_acked_peers(req)))
 		return true;
 	drbd_request_for_each_peer(&req->r, node) {
 		if ((req->r.net[node] & mask) != DRBD_REQ_EXP_BARRIER_ACK)
@@ -359,7 +361,10 @@ static void drbd_req_use_generation(struct drbd_req *req)
 {
 	struct drbd_exposed_uuid *exposed = &req->dev->exposed;
 
-	if (!(req->r.state & DRBD_REQ_LOCAL_OK) && !drbd_req_peer_acked(req))
+	if (req->dev->sent_uuid)
+		drbd_new_uuid_used(req->dev, req->dagtag,
+				   drbd_req_acked_peers(req));
+	if (!(req->r.state & DRBD_REQ_LOCAL_OK) && !drbd_req_acked_peers(req))
 		exposed->unacked = true;
 	else if (!exposed->unconfirmed ||
 		 drbd_epoch_reached(req->epoch, exposed->epoch) ||
@@ -843,31 +848,48 @@ static struct drbd_req *drbd_req_find_abortable(struct drbd_device *dev,
 	return NULL;
 }
 
-/* Let requests complete without waiting for a failed disk. Any context. */
-void drbd_req_abort(struct drbd_device *dev)
+/* Is the disk on its way out, after drbd_backing_abort()? */
+static bool drbd_disk_abandoned(struct drbd_device *dev)
+{
+	return dev->backing && READ_ONCE(dev->backing->aborted) &&
+	       drbd_req_disk(dev) <= DRBD_D_FAILED;
+}
+
+/*
+ * If the disk has been abandoned, let requests complete without it and return
+ * true. This may copy all writes in flight, so it needs a context that can
+ * sleep. The disk can be replaced whenever the state lock is dropped.
+ */
+bool drbd_req_abort(struct drbd_device *dev)
 {
 	struct drbd_resource *res = dev->res;
-	unsigned int bucket;
+	unsigned int bucket = 0;
 	struct drbd_req *req;
-	unsigned long irq;
+	bool abandoned;
 
-	spin_lock_irqsave(&res->st.lock, irq);
-	for (bucket = 0; bucket < HASH_SIZE(res->requests); bucket++) {
-		while ((req = drbd_req_find_abortable(dev, bucket))) {
-			if (req->bvecs)
-				drbd_req_save_data(req);
-			drbd_req_hold_pages(req, true);
-			drbd_req_event(req, DRBD_REQ_EV_LOCAL_ABORT,
-				       DRBD_NO_NODE, false);
-			/* Don't hold the lock for more than one copy. */
-			spin_unlock_irqrestore(&res->st.lock, irq);
-			spin_lock_irqsave(&res->st.lock, irq);
+	spin_lock_irq(&res->st.lock);
+	while ((abandoned = drbd_disk_abandoned(dev)) &&
+	       bucket < HASH_SIZE(res->requests)) {
+		req = drbd_req_find_abortable(dev, bucket);
+		if (!req) {
+			bucket++;
+			continue;
 		}
+		if (req->bvecs)
+			drbd_req_save_data(req);
+		drbd_req_hold_pages(req, true);
+		drbd_req_event(req, DRBD_REQ_EV_LOCAL_ABORT, DRBD_NO_NODE,
+			       false);
+		queue_work(drbd_wq, &res->finish_work);
+		/* Don't hold the lock for more than one copy. */
+		spin_unlock_irq(&res->st.lock);
+		cond_resched();
+		spin_lock_irq(&res->st.lock);
 	}
-	if (dev->backing)
+	if (abandoned)
 		queue_work(drbd_wq, &dev->backing->fail_work);
-	spin_unlock_irqrestore(&res->st.lock, irq);
-	queue_work(drbd_wq, &res->finish_work);
+	spin_unlock_irq(&res->st.lock);
+	return abandoned;
 }
 
 /*

@@ -162,8 +162,6 @@ int drbd_issue_discard(struct block_device *bdev, u64 sector, u32 bytes,
 
 /**
  * struct drbd_meta_ops - calls from meta/ to the layers above
- * @abort_requests: the disk has failed and its I/O may never complete; let the
- *   requests complete without it. Any context.
  * @forget_acks: the node's disk is gone for good, so its acks for the writes in
  *   flight no longer count. Takes the state lock.
  * @schedule_resync_request: the state changed; ask a peer for a resync if the
@@ -173,7 +171,6 @@ int drbd_issue_discard(struct block_device *bdev, u64 sector, u32 bytes,
  *   If anew is set, a recheck of these bits must start over.
  */
 struct drbd_meta_ops {
-	void (*abort_requests)(struct drbd_device *dev);
 	void (*forget_acks)(struct drbd_device *dev, int node);
 	void (*schedule_resync_request)(struct drbd_device *dev);
 	void (*both_up_to_date)(struct drbd_device *dev, int node, bool anew);

@@ -19,7 +19,14 @@ const struct drbd_meta_ops *drbd_meta_ops __ro_after_init;
 /* Take a reference to dev->backing; fails if diskless. Any context. */
 bool drbd_get_ldev(struct drbd_device *dev)
 {
-	return percpu_ref_tryget_live(&dev->local);
+	if (!percpu_ref_tryget_live(&dev->local))
+		return false;
+	/*
+	 * Pairs with percpu_ref_reinit() in an attach, which has set
+	 * dev->backing before. A per-CPU reference implies no ordering.
+	 */
+	smp_rmb();
+	return true;
 }
 
 void drbd_put_ldev(struct drbd_device *dev)
@@ -269,6 +276,14 @@ void drbd_device_state_changed(struct drbd_device *dev)
 			dev->uuids.invalidated = false;
 		if (drbd_state_pd(s, d, c)->old.repl != DRBD_R_OFF)
 			dev->doubted &= ~drbd_node_mask(s->conn[c].node_id);
+		/*
+		 * The first source counts even if it never finishes. Later ones
+		 * often run briefly between two passes of another, and would
+		 * cost a new disk a recheck; see drbd_uuid_obsolete().
+		 */
+		if (drbd_state_pd(s, d, c)->old.repl == DRBD_R_SYNC_TARGET &&
+		    !dev->sources)
+			dev->sources = drbd_node_mask(s->conn[c].node_id);
 		/*
 		 * A member that we only reach through other nodes may get our
 		 * current generation by a resync that we do not learn of.
@@ -593,11 +608,14 @@ static bool drbd_degrade_disk(struct drbd_device *dev, enum drbd_disk disk)
 	return aborted;
 }
 
-/* Fail the disk, regardless of on-io-error. Any context. */
+/*
+ * Fail the disk, regardless of on-io-error. Any context. Aborting its requests
+ * takes too long for an interrupt, so that is left to drbd_timeout_work().
+ */
 void drbd_fail_disk(struct drbd_device *dev)
 {
 	if (drbd_degrade_disk(dev, DRBD_D_FAILED))
-		drbd_meta_ops->abort_requests(dev);
+		mod_delayed_work(drbd_wq, &dev->res->timeout_work, 0);
 }
 
 /*

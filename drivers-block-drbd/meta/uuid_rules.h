@@ -68,7 +68,7 @@ struct drbd_uuid_env {
 	 * (also those that left Inconsistent with our current UUID)
 	 */
 	u64 owed;
-	/* mask of the sync sources that finished since we were last UpToDate */
+	/* see &drbd_device.sources */
 	u64 sources;
 	u64 members;	/* mask of the nodes that may be online */
 	/* mask of the nodes that are forgotten, though a peer may list them */

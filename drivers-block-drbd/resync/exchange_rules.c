@@ -568,9 +568,9 @@ bool drbd_uuid_inherits_writes(const struct drbd_uuids *ids,
  * resyncs of blocks that turn out to differ.
  *
  * If the Primary has no good disk, two peers that cannot reach each other
- * may still differ in the last writes of a former Primary. A source that has
- * finished has no bits left, so if a later one overwrites its blocks, only ours
- * record the difference. From protocol 120 on, those for @env->sources
+ * may still differ in the last writes of a former Primary. A source has no bits
+ * left for the blocks that it has sent, so if a later one overwrites them, only
+ * ours record the difference. From protocol 120 on, those for @env->sources
  * therefore stay. They cover no more than the later sources have sent. Keeping
  * those for other nodes too would make a new disk recheck the whole volume.
  * The bits for a source that is Primary stay in any case: after an interrupted

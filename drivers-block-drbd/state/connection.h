@@ -45,13 +45,9 @@ struct drbd_send_batch;
 struct drbd_reconcile_peer {
 	/* mask of lost nodes for which we have answered the peer */
 	u64 answered;
-	/* mask of Primaries that the peer has lost while we still had them */
-	u64 gaps;
-	/*
-	 * mask of nodes that may have skipped writes that we got from the peer,
-	 * until its P_PEER_ACK names them
-	 */
+	/* mask of nodes that may have skipped writes we got from the peer */
 	u64 unconfirmed;
+	u64 skipped_at;	/* only a P_PEER_ACK beyond this dagtag confirms them */
 	/* last lost node of which the peer has more writes than we do */
 	int lost;
 	u64 dagtag;	/* the peer's position in the write stream of @lost */
@@ -442,8 +438,7 @@ struct drbd_resync {
  * @read_ahead: of the data stream; private to the receiver
  * @control: partially received control stream packet
  * @control_len: valid bytes in @control
- * @reconcile: gaps is private to the receiver; the rest is written under the
- *   state lock
+ * @reconcile: written under the state lock
  * @hs: handshake result; written under &drbd_cluster.mutex or the state lock
  * @handshakes: handshake attempts since the last Connected or "connect"
  * @connect_work: initiates the connect transaction with a DRBD 9 peer

@@ -121,6 +121,10 @@ struct drbd_read_counters {
  *   that UUID from changing
  * @generating: a rotation is in progress [S]
  * @unannounced: new current UUID that is being stored, or 0 [S]
+ * @sent_uuid: new current UUID that was sent to the peers, until a write that
+ *   follows it succeeds; otherwise 0 [S]
+ * @sent_dagtag: the writes after this dagtag follow @sent_uuid [S]
+ * @confirm_work: stores the changes of drbd_new_uuid_used()
  * @sb: the rest of the superblock [S]
  * @md_dirty: the superblock needs writing [S]
  * @md_up_to_date: the superblock on disk may have DRBD_MDF_WAS_UP_TO_DATE;
@@ -161,7 +165,8 @@ struct drbd_read_counters {
  *   Also those for which a &struct drbd_recheck has found a difference.
  * @relays: consecutive resyncs as target that added to @synced; limited, or a
  *   ring of nodes would pass on the same writes forever [S]
- * @sources: peers whose resync to us finished since we were last UpToDate [S]
+ * @sources: our first sync source since we were last UpToDate, and all that have
+ *   finished since [S]
  * @left_out: in-sync peers that a P_PEER_ACK omitted since the last new current
  *   UUID [S]
  * @forgotten: nodes whose slot was released; their disk may have been replaced,
@@ -248,6 +253,9 @@ struct drbd_device {
 	struct mutex generation; /* new current UUID */
 	bool generating;
 	u64 unannounced;
+	u64 sent_uuid;
+	u64 sent_dagtag;
+	struct work_struct confirm_work;
 	struct drbd_sb sb;
 	bool md_dirty;
 	bool md_up_to_date;

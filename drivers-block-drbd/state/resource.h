@@ -142,7 +142,7 @@ struct drbd_debugfs {
  * @peer_ack: newest write whose peer ack is still unsent
  * @peer_acks: requests that carry older, unsent peer acks
  * @peer_ack_work: sends the peer acks, oldest first
- * @timeout_work: checks for timeouts once a second
+ * @timeout_work: checks for timeouts once a second, and aborts requests
  * @covered: dagtag up to which peer acks have been sent
  * @peer_stalled: I/O is suspended, and a peer or a resync may be waiting for
  *   peer acks; see drbd_any_peer_stalled()

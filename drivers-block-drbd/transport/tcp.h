@@ -22,6 +22,7 @@
 #ifndef DRBD_TCP_H
 #define DRBD_TCP_H
 
+#include <linux/atomic.h>
 #include <linux/jiffies.h>
 #include <linux/net.h>
 #include <linux/wait.h>
@@ -89,6 +90,8 @@ static inline struct drbd_tcp_path *drbd_tcp_path(struct drbd_path *path)
 /* Wake the connecting thread. Any context. */
 static inline void drbd_tcp_event(struct drbd_tcp *tcp)
 {
+	/* Whoever clears the bit in tcp_setup_run() must see its cause. */
+	smp_mb__before_atomic();
 	set_bit(DRBD_TCP_EVENT, &tcp->flags);
 	wake_up(&tcp->wait);
 }
