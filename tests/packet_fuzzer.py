@@ -26,7 +26,8 @@ trace = importlib.import_module("drbd-trace")
 DATA_REPLY, DATA_REQUEST, PING, PING_ACK, NEG_DREPLY, COMMIT, INITIAL_DATA = 0x01, 0x08, 0x13, 0x14, 0x1a, 0x47, 0xfff2
 H100 = struct.Struct(">IhHII")
 MAGIC = 0x8620ec20
-MARK = b"the mark"      # the block ID of our own read request
+MARK = b"the mark"      # the block ID of the read request that follows a burst
+FORGED = b"ours"        # how the block IDs in a burst begin; the other node must not get the answers
 EDGES = (0, 1, 31, 32, 511, 512, 4096, 1 << 20, 128 << 20, (1 << 31) - 1, 1 << 31, (1 << 32) - 1)
 TWOPC = trace.parse_layout("tid:tid flags:u32 pad:pad2 initiator_node_id:u8 target_node_id:u8 nodes_to_reach:mask "
                            "primary_nodes:mask state_mask:u32 state:state")
@@ -118,6 +119,8 @@ def plausible_value(rng, old, name, kind):
         return rng.choice((512, 4096, 4096)) * rng.randrange(1, 17)
     if name.endswith("node_id") or kind == "mask":
         return rng.randrange(rng.choice((3, 8, 32)))
+    if kind == "id":
+        return int.from_bytes(FORGED + rng.randbytes(4), "big")
     if name in ("enable", "result"):
         return rng.randrange(2)
     if kind == "state":
@@ -179,7 +182,7 @@ class Relay:
                     self.send(source, packet(PING_ACK))
                 elif number == PING_ACK or (number in (DATA_REPLY, NEG_DREPLY) and data[24:32] == MARK):
                     self.answered.set()
-                else:
+                elif data[24:28] != FORGED:
                     if number in FIELDS and len(data) <= 8192:
                         self.seen[receiver, number] = data
                         # A burst comes too late to refer to a pending request.
@@ -238,14 +241,16 @@ class Fuzzer:
         while True:
             node, known = self.rng.randrange(2), trace.PACKETS[self.rng.choice(list(FIELDS))]
             field, data = self.rng.choice(FIELDS[known.num]), self.relay.seen.get((node, known.num))
-            if (data or (known.size and not known.variable)) and \
-                    self.rng.random() < self.weight[known] * self.weight[known, field]:
+            weight = self.weight[known] * self.weight[known, field] / (1 + self.read[known.name] / 30_000)
+            if (data or (known.size and not known.variable)) and self.rng.random() < weight:
                 return node, known, data or self.forged(known), field
 
     def burst(self):
         """Returns whether the connection has survived."""
         node, known, data, field = self.draw()
         size = self.size[known, field]
+        if known.name in trace.NEW_ID:
+            data = data[:24] + FORGED + data[28:]
         survived = self.relay.burst(node, known.stream, b"".join(
             mutated(data, field, lambda old: plausible_value(self.rng, old, *field[:2])) for _ in range(size)))
         self.size[known, field] = min(size * 4, 512) if survived else 1

@@ -20,7 +20,7 @@ LOAD = ("exec fio --name=load --filename={device} --rw=randwrite --bs=4k --size=
 
 def seeded():
     """Random numbers that can be had again."""
-    seed = int(os.environ.get("SEED", time.time()))
+    seed = int(os.environ.get("SEED", random.randrange(1 << 32)))
     print(f"SEED={seed}")
     return random.Random(seed)
 

@@ -3,6 +3,7 @@
 import os
 import time
 
+import pytest
 from test_control_plane import bring_up, finish, long, skip_initial_sync, view, wait_view
 from test_data_plane import FAST, in_sync
 from test_lost_primary import NET, Load, assert_same, seeded
@@ -10,6 +11,7 @@ from test_lost_primary import NET, Load, assert_same, seeded
 from drbdlab import MIB
 
 MINUTES = float(os.environ.get("MINUTES", "30"))
+RUNS = int(os.environ.get("RUNS", "1"))     # each with a seed of its own
 NODES = 5
 SIZE = 48 * MIB
 DEAD = 2        # so many machines at a time: the others have quorum
@@ -158,7 +160,8 @@ def test_invalidated_under_load(cluster):
 
 
 @long
-def test_everything_at_once(cluster):
+@pytest.mark.parametrize("run", range(RUNS))
+def test_everything_at_once(cluster, run):
     """Five nodes under load; again and again all is restored, and then all disks are equal and nothing is lost."""
     rng = seeded()
     lab, resource = bring_up(cluster, NODES, disks=(SIZE,), capture=False,

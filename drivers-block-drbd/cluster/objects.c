@@ -467,7 +467,7 @@ void drbd_device_stop(struct drbd_device *dev)
 		;
 	flush_work(&dev->unblock_work);
 	flush_work(&dev->discard_work);
-	flush_work(&dev->confirm_work);
+	disable_work_sync(&dev->confirm_work);
 	/* Not under res->conf, which a before-resync helper may wait for. */
 	drbd_for_each_connection(res, conn) {
 		pd = drbd_peer_device_find(conn, dev->volume);

@@ -199,7 +199,7 @@ void drbd_reconcile_note_gap(struct drbd_connection *writer, int node,
 {
 	lockdep_assert_held(&writer->res->st.lock);
 
-	writer->reconcile.unconfirmed |= drbd_node_mask(node);
+	writer->res->unconfirmed[writer->node_id] |= drbd_node_mask(node);
 	if (drbd_dagtag_newer_or_equal(dagtag, writer->reconcile.skipped_at))
 		writer->reconcile.skipped_at = dagtag;
 }
@@ -240,7 +240,7 @@ static void drbd_reconcile_start(struct drbd_connection *conn,
 		pd->unreconciled = false;
 		if (what == DRBD_RECONCILE_CLEAR) {
 			/* Keep the bits: the peer may have skipped writes. */
-			if (lost->reconcile.unconfirmed & peer)
+			if (conn->res->unconfirmed[lost->node_id] & peer)
 				pd->dev->synced |= peer;
 			continue;
 		}
@@ -250,7 +250,7 @@ static void drbd_reconcile_start(struct drbd_connection *conn,
 		sp->new.reconcile_running = true;
 	}
 	if (what != DRBD_RECONCILE_NONE)
-		lost->reconcile.unconfirmed &= ~peer;
+		conn->res->unconfirmed[lost->node_id] &= ~peer;
 	drbd_change_end(&chg);
 	kfree(h);
 	if (what != DRBD_RECONCILE_CLEAR ||

@@ -202,6 +202,12 @@ static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 		dev->md_dirty = true;
 		dev->left_out = 0;
 	}
+	/* A Primary goes by its own writes instead of peer acks. */
+	if (!r.views_only && env.role != DRBD_ROLE_PRIMARY) {
+		dev->sent_uuid = uuid;
+		dev->sent_by = pd->conn->node_id;
+		dev->sent_dagtag = pd->conn->in.dagtag.last;
+	}
 	/*
 	 * The other Primary may yet pass on @last. drbd_uuid_overtaken() needs
 	 * it in the peer's history, which P_CURRENT_UUID does not carry.

@@ -857,7 +857,8 @@ static void drbd_peer_req_update_bitmap(struct drbd_peer_req *req, bool acked,
  */
 static void drbd_confirm_nodes(struct drbd_connection *conn, u64 nodes)
 {
-	unsigned long due = conn->reconcile.unconfirmed & nodes, volume;
+	u64 *unconfirmed = &conn->res->unconfirmed[conn->node_id];
+	unsigned long due = *unconfirmed & nodes, volume;
 	struct drbd_device *dev;
 	int node;
 
@@ -867,7 +868,7 @@ static void drbd_confirm_nodes(struct drbd_connection *conn, u64 nodes)
 				nodes &= ~drbd_node_mask(node);
 		}
 	}
-	conn->reconcile.unconfirmed &= ~nodes;
+	*unconfirmed &= ~nodes;
 }
 
 /*
@@ -897,6 +898,9 @@ int drbd_got_peer_ack(struct drbd_connection *conn, u32 number, int volume,
 			rv = -EPROTO;
 			break;
 		}
+		if (req->pd->dev->sent_uuid)
+			drbd_new_uuid_used(req->pd->dev, conn->node_id,
+					   req->dagtag, nodes);
 		drbd_peer_req_update_bitmap(req, true, nodes, &cache);
 		drbd_peer_req_free(req);
 	}

@@ -271,7 +271,8 @@ void drbd_new_uuid_after_conn_loss(struct drbd_device *dev, bool rebooted);
 void drbd_outdate_disk(struct drbd_device *dev, const char *cause);
 void drbd_cancel_new_uuid(struct drbd_device *dev);
 bool drbd_new_uuid_succeeds(struct drbd_device *dev, u64 weak);
-void drbd_new_uuid_used(struct drbd_device *dev, u64 dagtag, u64 acked);
+void drbd_new_uuid_used(struct drbd_device *dev, int writer, u64 dagtag,
+			u64 acked);
 void drbd_new_uuid_confirm_work(struct work_struct *work);
 u64 drbd_absent_disks(struct drbd_device *dev, enum drbd_disk least);
 void drbd_expose_later_uuid(struct drbd_device *dev);

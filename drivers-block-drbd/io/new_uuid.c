@@ -230,13 +230,14 @@ static u64 drbd_uuid_unconfirmed_peers(const struct drbd_uuids *ids)
 }
 
 /*
- * The write with @dagtag has succeeded, and the peers in @acked have received
- * it. If it follows our new UUID, that counts as their confirmation. The real
- * one takes the data stream, which acks can overtake, and may never arrive. If
- * the disk of such a peer were then replaced, revert_unused_generation() would
- * give up this write.
+ * The write of node @writer with @dagtag has completed, and the peers in @acked
+ * have received it. If it follows the new UUID of that node, this counts as
+ * their confirmation. The real one takes the data stream, which acks can
+ * overtake, and may never arrive. If the disk of such a peer were then
+ * replaced, revert_unused_generation() would give up this write.
  */
-void drbd_new_uuid_used(struct drbd_device *dev, u64 dagtag, u64 acked)
+void drbd_new_uuid_used(struct drbd_device *dev, int writer, u64 dagtag,
+			u64 acked)
 {
 	struct drbd_uuids *ids = &dev->uuids;
 	bool same = drbd_uuid_equal(dev->sent_uuid, ids->current_uuid);
@@ -244,7 +245,8 @@ void drbd_new_uuid_used(struct drbd_device *dev, u64 dagtag, u64 acked)
 
 	lockdep_assert_held(&dev->res->st.lock);
 
-	if (drbd_dagtag_newer_or_equal(dev->sent_dagtag, dagtag))
+	if (writer != dev->sent_by ||
+	    drbd_dagtag_newer_or_equal(dev->sent_dagtag, dagtag))
 		return;
 	dev->sent_uuid = 0;
 	acked &= drbd_uuid_unconfirmed_peers(ids);
@@ -410,6 +412,7 @@ static bool drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 				     0, 0);
 	scoped_guard(spinlock_irq, &st->lock) {
 		dev->sent_uuid = uuid;
+		dev->sent_by = dev->res->node_id;
 		dev->sent_dagtag = dev->res->dagtag.now;
 	}
 	return true;

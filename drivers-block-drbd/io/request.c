@@ -362,7 +362,7 @@ static void drbd_req_use_generation(struct drbd_req *req)
 	struct drbd_exposed_uuid *exposed = &req->dev->exposed;
 
 	if (req->dev->sent_uuid)
-		drbd_new_uuid_used(req->dev, req->dagtag,
+		drbd_new_uuid_used(req->dev, req->dev->res->node_id, req->dagtag,
 				   drbd_req_acked_peers(req));
 	if (!(req->r.state & DRBD_REQ_LOCAL_OK) && !drbd_req_acked_peers(req))
 		exposed->unacked = true;

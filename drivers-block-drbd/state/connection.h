@@ -45,9 +45,8 @@ struct drbd_send_batch;
 struct drbd_reconcile_peer {
 	/* mask of lost nodes for which we have answered the peer */
 	u64 answered;
-	/* mask of nodes that may have skipped writes we got from the peer */
-	u64 unconfirmed;
-	u64 skipped_at;	/* only a P_PEER_ACK beyond this dagtag confirms them */
+	/* only a P_PEER_ACK beyond this clears &drbd_resource.unconfirmed */
+	u64 skipped_at;
 	/* last lost node of which the peer has more writes than we do */
 	int lost;
 	u64 dagtag;	/* the peer's position in the write stream of @lost */

@@ -121,9 +121,10 @@ struct drbd_read_counters {
  *   that UUID from changing
  * @generating: a rotation is in progress [S]
  * @unannounced: new current UUID that is being stored, or 0 [S]
- * @sent_uuid: new current UUID that was sent to the peers, until a write that
- *   follows it succeeds; otherwise 0 [S]
- * @sent_dagtag: the writes after this dagtag follow @sent_uuid [S]
+ * @sent_uuid: new current UUID that a Primary has sent, until a write that
+ *   follows it is known to have completed; otherwise 0 [S]
+ * @sent_by: node id of that Primary, which may be this node [S]
+ * @sent_dagtag: its writes after this dagtag follow @sent_uuid [S]
  * @confirm_work: stores the changes of drbd_new_uuid_used()
  * @sb: the rest of the superblock [S]
  * @md_dirty: the superblock needs writing [S]
@@ -254,6 +255,7 @@ struct drbd_device {
 	bool generating;
 	u64 unannounced;
 	u64 sent_uuid;
+	int sent_by;
 	u64 sent_dagtag;
 	struct work_struct confirm_work;
 	struct drbd_sb sb;

@@ -16,8 +16,8 @@ from .net import dies_with_us, mac
 from .splat import find_splats
 
 MEMORY = 800    # megabytes; KASAN takes an eighth of it for its shadow
-SMP_KERNELS = ("uml", "uml-kasan")
-SLABS = {"uml": ["slab_debug=FZP"], "uml-kasan": ["slab_debug=-"]}
+SMP_KERNELS = ("uml", "uml-kasan", "uml-debug")
+SLABS = {"uml": ["slab_debug=FZP"], "uml-kasan": ["slab_debug=-"], "uml-debug": ["slab_debug=-"]}
 
 
 class UmlMachine(Machine):

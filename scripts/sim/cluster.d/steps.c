@@ -393,6 +393,16 @@ static void do_disconnect(struct life *life, struct step *s)
 	ADMIN(life, NONE, s->peer->id, disconnect, flag(s, "force"));
 }
 
+static void do_del_peer(struct life *life, struct step *s)
+{
+	if (life->busy || !life->configured)
+		return;
+	life->busy = true;
+	life->configured = false;
+	ADMIN(life, NONE, s->peer->id, del_peer, flag(s, "force"));
+	life->busy = false;
+}
+
 /* The second command looks up its objects before the first one runs. */
 static void do_add_twice(struct life *life, struct step *s)
 {
@@ -894,6 +904,7 @@ static const struct verb verbs[] = {
 	{ "down", "N", "", .command = do_down },
 	{ "connect", "Np [tentative] [discard]", "discard: --discard-my-data", .command = do_connect },
 	{ "disconnect", "Np [force]", "", .command = do_disconnect },
+	{ "del-peer", "Np [force]", "up adds it again", .command = do_del_peer },
 	{ "add-twice", "N#", "two new-peer at once for an unlinked node, then del-peer", .command = do_add_twice },
 	{ "add-peer", "N#", "new-peer for an unused node id, and del-peer after 3 s", .command = do_add_peer },
 	{ "rename", "N#", "and back after ms; other commands do not find it meanwhile", .command = do_rename },
