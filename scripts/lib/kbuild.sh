@@ -52,6 +52,7 @@ use_lab_kernel() {
 	KBUILD=(ARCH=um "CFLAGS_vector_kern.o=-include $KCONFIG/uml-vector.h" "CFLAGS_irq.o=-include $KCONFIG/uml-irq.h"
 		CFLAGS_{qspinlock,qrwlock,osq_lock,mutex,rwsem}".o=-include $KCONFIG/uml-yield.h")
 	grep -qx CONFIG_KASAN=y "$KCONFIG/$1.config" || return 0
+	KBUILD+=("CFLAGS_stacktrace.o=-include $KCONFIG/uml-stacktrace.h")
 	# KASAN would slow down the whole kernel and its build: it watches only the driver. Make expands this for each object.
 	KBUILD+=("KASAN_SANITIZE=\$(if \$(filter $DRIVER/%,\$(filter-out $DRIVER/tests/%,\$@)),y,n)")
 }
