@@ -90,7 +90,7 @@ static inline struct drbd_tcp_path *drbd_tcp_path(struct drbd_path *path)
 /* Wake the connecting thread. Any context. */
 static inline void drbd_tcp_event(struct drbd_tcp *tcp)
 {
-	/* Whoever clears the bit in tcp_setup_run() must see its cause. */
+	/* Order prior stores before the bit that tcp_setup_run() clears. */
 	smp_mb__before_atomic();
 	set_bit(DRBD_TCP_EVENT, &tcp->flags);
 	wake_up(&tcp->wait);
