@@ -217,7 +217,10 @@ static void diskless_rotate_failed_creator_test(struct kunit *test)
 	exposed.followed = B;
 	KUNIT_EXPECT_TRUE(test, drbd_diskless_must_rotate(&f->ids, &f->env, &exposed, true));
 	exposed.newest = A;
+	exposed.newest_nodes = BIT(1);
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_rotate(&f->ids, &f->env, &exposed, true));
+	exposed.newest_nodes = BIT(1) | BIT(2);
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_must_rotate(&f->ids, &f->env, &exposed, true));
 }
 
 /* Node 1 has moved on from U without knowing A. */

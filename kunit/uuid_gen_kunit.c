@@ -241,6 +241,15 @@ static void uuid_unconfirmed_test(struct kunit *test)
 	f->ids.current_uuid = B;
 	drbd_uuid_mark_unconfirmed(&f->ids, &f->env, A);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[1].confirmed, U);
+	/* A late ack confirms the previous UUID, but none before that. */
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_confirm(&f->ids, A, 0x6));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_confirm(&f->ids, U, 0x6));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_confirm(&f->ids, B, 0x4));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_confirm(&f->ids, B, ~0ULL << 32));
+	KUNIT_EXPECT_EQ(test, f->ids.slots[1].confirmed, A);
+	KUNIT_EXPECT_EQ(test, f->ids.slots[2].confirmed, 0);
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_confirm(&f->ids, B, 0x6));
+	KUNIT_EXPECT_EQ(test, f->ids.slots[1].confirmed, 0);
 }
 
 static void uuid_forced_test(struct kunit *test)

@@ -226,7 +226,7 @@ class Fuzzer:
         self.relay = Relay(self.rng)
         self.size, self.weight = collections.defaultdict(lambda: 8), collections.defaultdict(lambda: 1.0)
         self.weight.update({known: RARE for known in trace.PACKETS.values() if re.search(FATAL, known.name)})
-        self.read, self.connections = collections.Counter(), 0
+        self.read, self.connections, self.writers = collections.Counter(), 0, 0
         self.memory, self.most_mib = available_mib(), 0
 
     def forged(self, known):
@@ -317,7 +317,7 @@ class Fuzzer:
         operator.join()
         sh("; ".join(f"drbdsetup disconnect --force r{n} {p} 2>/dev/null" for n, p in itertools.permutations(range(3), 2)) + "; true")
         for child in children:
-            child.wait(PATIENCE)
+            self.writers += child.wait(PATIENCE) == 0 and "of=/dev/drbd" in child.args
         sh("drbdsetup down r0 && drbdsetup down r1 && drbdsetup down r2")
 
 
@@ -328,7 +328,8 @@ def main(seed, count):
         fuzzer.round()
         print(f"{time.monotonic() - begin:.0f} s: {fuzzer.read.total()} packets, {fuzzer.connections} connections",
               file=sys.stderr, flush=True)
-    print(json.dumps({"read": fuzzer.read, "connections": fuzzer.connections, "most_mib": fuzzer.most_mib}))
+    print(json.dumps({"read": fuzzer.read, "connections": fuzzer.connections, "writers": fuzzer.writers,
+                      "most_mib": fuzzer.most_mib}))
 
 
 if __name__ == "__main__":

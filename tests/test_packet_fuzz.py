@@ -30,3 +30,4 @@ def test_packet_fuzz(cluster):
     print(*(f"{count:8} {name}" for name, count in sorted(result["read"].items())), sep="\n")
     # A million packets of a few harmless types would show little.
     assert len(result["read"]) >= 30
+    assert result["writers"], "no write has succeeded, so the nodes were not at work"

@@ -303,6 +303,7 @@ static void drbd_attach_load_uuids(struct drbd_device *dev)
 	dev->doubted = ~0ULL;
 	ids->attached = sb->current_uuid;
 	ids->abandoned = 0;
+	ids->previous = 0;
 	ids->max_peers = sb->layout.bm_max_peers;
 	for (i = 0; i < DRBD_NODES; i++) {
 		ids->slots[i] = (struct drbd_uuid_slot) {

@@ -279,7 +279,7 @@ void drbd_connect_commit(struct drbd_connection *conn)
 		 */
 		if (pd->hs_state && pd->state.role == DRBD_ROLE_PRIMARY &&
 		    (pd->state.susp || pd->state.susp_nod || pd->state.susp_fen))
-			conn->res->unconfirmed[conn->node_id] = U64_MAX;
+			conn->res->skipped[conn->node_id] = U64_MAX;
 	}
 	xa_for_each(&conn->res->connections, i, other)
 		other->reconcile.answered &= ~drbd_node_mask(conn->node_id);

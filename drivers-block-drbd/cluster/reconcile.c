@@ -199,9 +199,37 @@ void drbd_reconcile_note_gap(struct drbd_connection *writer, int node,
 {
 	lockdep_assert_held(&writer->res->st.lock);
 
-	writer->res->unconfirmed[writer->node_id] |= drbd_node_mask(node);
+	writer->res->skipped[writer->node_id] |= drbd_node_mask(node);
 	if (drbd_dagtag_newer_or_equal(dagtag, writer->reconcile.skipped_at))
 		writer->reconcile.skipped_at = dagtag;
+}
+
+/*
+ * The dagtags of @lost say nothing about the writes of another Primary. Have
+ * those set bits for @pd, or may they do so while the bitmap is being cleared?
+ */
+static bool drbd_reconcile_other_writer(struct drbd_peer_device *pd,
+					struct drbd_connection *lost)
+{
+	struct drbd_device *dev = pd->dev;
+	int slot = dev->uuids.slots[pd->conn->node_id].bitmap_index;
+	struct drbd_connection *conn;
+	unsigned long node;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	scoped_guard(spinlock, &dev->bm_lock) {
+		if (drbd_bm_written_by_others(&dev->bm, lost->node_id) &
+		    drbd_bm_slot_mask(slot))
+			return true;
+	}
+	if (!lost->conf.two_primaries)
+		return false;
+	xa_for_each(&dev->res->connections, node, conn) {
+		if (conn->in.writes)
+			return true;
+	}
+	return drbd_state_peer_is_primary(&dev->res->st.s);
 }
 
 /* The peer has the writes of @lost up to @dagtag. */
@@ -239,8 +267,12 @@ static void drbd_reconcile_start(struct drbd_connection *conn,
 			continue;
 		pd->unreconciled = false;
 		if (what == DRBD_RECONCILE_CLEAR) {
-			/* Keep the bits: the peer may have skipped writes. */
-			if (conn->res->unconfirmed[lost->node_id] & peer)
+			/*
+			 * Keep the bits if the peer may have skipped writes, or
+			 * if they may be for those of another Primary.
+			 */
+			if (conn->res->skipped[lost->node_id] & peer ||
+			    drbd_reconcile_other_writer(pd, lost))
 				pd->dev->synced |= peer;
 			continue;
 		}
@@ -250,7 +282,7 @@ static void drbd_reconcile_start(struct drbd_connection *conn,
 		sp->new.reconcile_running = true;
 	}
 	if (what != DRBD_RECONCILE_NONE)
-		conn->res->unconfirmed[lost->node_id] &= ~peer;
+		conn->res->skipped[lost->node_id] &= ~peer;
 	drbd_change_end(&chg);
 	kfree(h);
 	if (what != DRBD_RECONCILE_CLEAR ||

@@ -339,7 +339,10 @@ static void drbd_twopc_set_peer_role(struct drbd_states *st, int peer,
 							DRBD_ROLE_SECONDARY;
 }
 
-/* @node may lack the writes of @writer that still wait for P_PEER_ACK here. */
+/*
+ * @node may lack the writes of @writer that still wait for P_PEER_ACK here, and
+ * those that have set bits. The latter outlast our connection to @writer.
+ */
 static void drbd_twopc_note_joined(struct drbd_resource *res, int writer,
 				   int node)
 {
@@ -347,6 +350,8 @@ static void drbd_twopc_note_joined(struct drbd_resource *res, int writer,
 
 	if (conn && !list_empty(&conn->in.order))
 		drbd_reconcile_note_gap(conn, node, conn->in.dagtag.last);
+	else if (drbd_any_oos_from_writes(res, node))
+		res->skipped[writer] |= drbd_node_mask(node);
 }
 
 /* Two other nodes connect, which can change their disks before they tell us. */
@@ -420,7 +425,7 @@ static void drbd_twopc_propose(struct drbd_resource *res,
 		}
 	}
 	if (drbd_twopc_is_connect(msg) && !apply->initiator &&
-	    msg->target != res->node_id)
+	    msg->target != DRBD_NO_NODE && msg->target != res->node_id)
 		drbd_twopc_others_connect(res, msg, apply->primary_nodes);
 	/* Unlike a vote, a PREPARE follows the P_STATE on the data stream. */
 	if (drbd_twopc_is_empty(msg))

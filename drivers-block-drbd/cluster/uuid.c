@@ -201,12 +201,11 @@ static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 		dev->uuids.creator = ours ? dev->uuids.self : pd->conn->node_id;
 		dev->md_dirty = true;
 		dev->left_out = 0;
-	}
-	/* A Primary goes by its own writes instead of peer acks. */
-	if (!r.views_only && env.role != DRBD_ROLE_PRIMARY) {
-		dev->sent_uuid = uuid;
-		dev->sent_by = pd->conn->node_id;
-		dev->sent_dagtag = pd->conn->in.dagtag.last;
+		/* A Primary passes the UUID on until it is really confirmed. */
+		if (next == uuid && env.role != DRBD_ROLE_PRIMARY)
+			dev->uuid_sender = drbd_node_mask(pd->conn->node_id);
+		else
+			dev->uuid_sender = 0;
 	}
 	/*
 	 * The other Primary may yet pass on @last. drbd_uuid_overtaken() needs

@@ -855,20 +855,16 @@ static void drbd_peer_req_update_bitmap(struct drbd_peer_req *req, bool acked,
  * @nodes get the writes of @conn again, and any that they have skipped have set
  * bits by now. Without bits, a reconciliation can rely on their dagtags.
  */
-static void drbd_confirm_nodes(struct drbd_connection *conn, u64 nodes)
+static void drbd_clear_skipped(struct drbd_connection *conn, u64 nodes)
 {
-	u64 *unconfirmed = &conn->res->unconfirmed[conn->node_id];
-	unsigned long due = *unconfirmed & nodes, volume;
-	struct drbd_device *dev;
+	u64 *skipped = &conn->res->skipped[conn->node_id];
+	unsigned long due = *skipped & nodes;
 	int node;
 
 	for_each_set_bit(node, &due, DRBD_NODES) {
-		xa_for_each(&conn->res->devices, volume, dev) {
-			if (drbd_oos_from_writes(dev, node))
-				nodes &= ~drbd_node_mask(node);
-		}
+		if (!drbd_any_oos_from_writes(conn->res, node))
+			*skipped &= ~drbd_node_mask(node);
 	}
-	*unconfirmed &= ~nodes;
 }
 
 /*
@@ -898,14 +894,12 @@ int drbd_got_peer_ack(struct drbd_connection *conn, u32 number, int volume,
 			rv = -EPROTO;
 			break;
 		}
-		if (req->pd->dev->sent_uuid)
-			drbd_new_uuid_used(req->pd->dev, conn->node_id,
-					   req->dagtag, nodes);
+		drbd_new_uuid_used(req->pd->dev, req->uuid, nodes);
 		drbd_peer_req_update_bitmap(req, true, nodes, &cache);
 		drbd_peer_req_free(req);
 	}
 	if (!drbd_dagtag_newer_or_equal(conn->reconcile.skipped_at, dagtag))
-		drbd_confirm_nodes(conn, nodes);
+		drbd_clear_skipped(conn, nodes);
 	spin_unlock_irqrestore(&st->lock, irq);
 	drbd_incoming_wake(conn);
 	if (rv)

@@ -104,6 +104,7 @@ struct drbd_interval *drbd_interval_next(struct drbd_device *dev, u64 sector,
  * @held: we hold references to the pages in @bvecs
  * @bounced: @local uses bounce pages, and its completion has not started
  * @dagtag: position in the write stream, for writes with data
+ * @uuid: from drbd_write_uuid(), likewise
  * @epoch: epoch number
  * @begun: time of allocation, in jiffies
  * @sent: time it was last sent to any peer, or else logged, in jiffies
@@ -131,6 +132,7 @@ struct drbd_req {
 	bool held;
 	bool bounced;
 	u64 dagtag;
+	u64 uuid;
 	u32 epoch;
 	u64 begun;
 	u64 sent;
@@ -271,8 +273,8 @@ void drbd_new_uuid_after_conn_loss(struct drbd_device *dev, bool rebooted);
 void drbd_outdate_disk(struct drbd_device *dev, const char *cause);
 void drbd_cancel_new_uuid(struct drbd_device *dev);
 bool drbd_new_uuid_succeeds(struct drbd_device *dev, u64 weak);
-void drbd_new_uuid_used(struct drbd_device *dev, int writer, u64 dagtag,
-			u64 acked);
+u64 drbd_write_uuid(struct drbd_device *dev, int writer);
+void drbd_new_uuid_used(struct drbd_device *dev, u64 uuid, u64 acked);
 void drbd_new_uuid_confirm_work(struct work_struct *work);
 u64 drbd_absent_disks(struct drbd_device *dev, enum drbd_disk least);
 void drbd_expose_later_uuid(struct drbd_device *dev);
@@ -344,6 +346,7 @@ struct drbd_peer_req {
 	u32 bytes;
 	blk_opf_t opf; /* operation and flags for the backing device */
 	u64 dagtag; /* position in the peer's write stream */
+	u64 uuid;			/* from drbd_write_uuid() */
 	u32 seq;			/* sequence number of the packet */
 	u32 epoch;			/* serial number of its epoch */
 	u32 extents; /* number of activity log extents it touches */

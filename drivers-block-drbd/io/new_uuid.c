@@ -230,32 +230,33 @@ static u64 drbd_uuid_unconfirmed_peers(const struct drbd_uuids *ids)
 }
 
 /*
- * The write of node @writer with @dagtag has completed, and the peers in @acked
- * have received it. If it follows the new UUID of that node, this counts as
- * their confirmation. The real one takes the data stream, which acks can
- * overtake, and may never arrive. If the disk of such a peer were then
- * replaced, revert_unused_generation() would give up this write.
+ * The UUID that a peer confirms by acknowledging the write that node @writer
+ * starts here now, or 0. With two Primaries, only the one that has sent the
+ * UUID is known to send it ahead of its writes.
  */
-void drbd_new_uuid_used(struct drbd_device *dev, int writer, u64 dagtag,
-			u64 acked)
+u64 drbd_write_uuid(struct drbd_device *dev, int writer)
 {
-	struct drbd_uuids *ids = &dev->uuids;
-	bool same = drbd_uuid_equal(dev->sent_uuid, ids->current_uuid);
-	int node;
-
 	lockdep_assert_held(&dev->res->st.lock);
 
-	if (writer != dev->sent_by ||
-	    drbd_dagtag_newer_or_equal(dev->sent_dagtag, dagtag))
+	if (dev->generating || (dev->res->cluster.had_two_primaries &&
+				dev->uuid_sender != drbd_node_mask(writer)))
+		return 0;
+	return dev->uuids.exposed;
+}
+
+/*
+ * A write with @uuid from drbd_write_uuid() has completed, and the peers in
+ * @acked have received it. This counts as their confirmation. The real one
+ * takes the data stream, which acks can overtake, and may never arrive. If the
+ * disk of such a peer were then replaced, revert_unused_generation() would give
+ * up this write.
+ */
+void drbd_new_uuid_used(struct drbd_device *dev, u64 uuid, u64 acked)
+{
+	lockdep_assert_held(&dev->res->st.lock);
+
+	if (!drbd_uuid_confirm(&dev->uuids, uuid, acked))
 		return;
-	dev->sent_uuid = 0;
-	acked &= drbd_uuid_unconfirmed_peers(ids);
-	if (!same || !acked)
-		return;
-	for (node = 0; node < DRBD_NODES; node++) {
-		if (acked & drbd_node_mask(node))
-			ids->slots[node].confirmed = 0;
-	}
 	dev->md_dirty = true;
 	queue_work(drbd_wait_wq, &dev->confirm_work);
 }
@@ -363,7 +364,7 @@ static bool drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 	struct drbd_uuid_env env;
 	u64 unconfirmed = 0;
 	bool made = false;
-	u64 old, uuid, weak;
+	u64 old, weak;
 
 	spin_lock_irq(&st->lock);
 	if (!drbd_claim_rotation(dev, forced, true)) {
@@ -385,6 +386,7 @@ static bool drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 				      st->s.old.role);
 		dev->md_dirty = true;
 		dev->unannounced = forced ? 0 : dev->uuids.current_uuid;
+		dev->uuid_sender = drbd_node_mask(dev->res->node_id);
 		drbd_senders_close_epoch(dev->res);
 	}
 	/*
@@ -395,7 +397,6 @@ static bool drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 	 */
 	if (!made && drbd_uuid_authoritative(&env))
 		unconfirmed = drbd_uuid_unconfirmed_peers(&dev->uuids);
-	uuid = dev->uuids.current_uuid;
 	spin_unlock_irq(&st->lock);
 	drbd_send_uuids_to_connected(dev, unconfirmed,
 				     DRBD_UUID_FLAG_NEW_DATAGEN, 0, 0);
@@ -410,11 +411,6 @@ static bool drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 	drbd_send_uuids_to_connected(dev, ~0ULL,
 				     forced ? 0 : DRBD_UUID_FLAG_NEW_DATAGEN,
 				     0, 0);
-	scoped_guard(spinlock_irq, &st->lock) {
-		dev->sent_uuid = uuid;
-		dev->sent_by = dev->res->node_id;
-		dev->sent_dagtag = dev->res->dagtag.now;
-	}
 	return true;
 }
 

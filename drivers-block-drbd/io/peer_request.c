@@ -790,6 +790,7 @@ static void drbd_peer_req_start(struct drbd_peer_req *req)
 		if (!drbd_interval_blocked(dev, &req->iv))
 			drbd_peer_req_get_extents(req);
 	}
+	req->uuid = drbd_write_uuid(dev, pd->conn->node_id);
 	/* Insert the interval first: waiters for this dagtag rely on it. */
 	req->dagtag = drbd_peer_write_count(pd->conn, req->iv.id, req->bytes);
 }

@@ -360,11 +360,10 @@ static bool drbd_req_failed_on(struct drbd_req *req, u64 peers)
 static void drbd_req_use_generation(struct drbd_req *req)
 {
 	struct drbd_exposed_uuid *exposed = &req->dev->exposed;
+	u64 acked = drbd_req_acked_peers(req);
 
-	if (req->dev->sent_uuid)
-		drbd_new_uuid_used(req->dev, req->dev->res->node_id, req->dagtag,
-				   drbd_req_acked_peers(req));
-	if (!(req->r.state & DRBD_REQ_LOCAL_OK) && !drbd_req_acked_peers(req))
+	drbd_new_uuid_used(req->dev, req->uuid, acked);
+	if (!(req->r.state & DRBD_REQ_LOCAL_OK) && !acked)
 		exposed->unacked = true;
 	else if (!exposed->unconfirmed ||
 		 drbd_epoch_reached(req->epoch, exposed->epoch) ||

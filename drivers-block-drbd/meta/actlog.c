@@ -713,6 +713,19 @@ bool drbd_oos_from_writes(struct drbd_device *dev, int node)
 				  dev->uuids.slots[node].bitmap_index);
 }
 
+/* drbd_oos_from_writes() for any volume */
+bool drbd_any_oos_from_writes(struct drbd_resource *res, int node)
+{
+	struct drbd_device *dev;
+	unsigned long volume;
+
+	xa_for_each(&res->devices, volume, dev) {
+		if (drbd_oos_from_writes(dev, node))
+			return true;
+	}
+	return false;
+}
+
 /* Mark a difference found by online verify, under the state lock. */
 void drbd_oos_set_by_verify(struct drbd_device *dev, int node, u64 sector,
 			    u32 bytes)

@@ -115,8 +115,10 @@ bool drbd_diskless_must_rotate(const struct drbd_uuids *ids,
 		/*
 		 * A disk can fail while its Primary stores a new UUID. It may
 		 * have that UUID, although the others list it as left behind.
+		 * Our own newest one is only safe if it was not meant for it.
 		 */
-		if (!newest && !peer->no_bitmap && drbd_uuid_connected(peer) &&
+		if ((!newest || exposed->newest_nodes & drbd_node_mask(n)) &&
+		    !peer->no_bitmap && drbd_uuid_connected(peer) &&
 		    peer->disk < DRBD_D_NEGOTIATING && exposed->followed)
 			return true;
 		if (drbd_uuid_connected(peer) && peer->proto >= 110 &&

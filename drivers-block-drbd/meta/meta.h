@@ -299,6 +299,7 @@ void drbd_oos_update_peer(struct drbd_device *dev, int node, u64 sector,
 void drbd_oos_set_by_verify(struct drbd_device *dev, int node, u64 sector,
 			    u32 bytes);
 bool drbd_oos_from_writes(struct drbd_device *dev, int node);
+bool drbd_any_oos_from_writes(struct drbd_resource *res, int node);
 bool drbd_oos_unsaved(struct drbd_device *dev);
 void drbd_bm_mark_partial_nodes(struct drbd_device *dev, u64 nodes);
 bool drbd_oos_test_range(struct drbd_device *dev, int node, u64 sector,

@@ -21,6 +21,7 @@
 
 #include <linux/bitfield.h>
 #include <linux/bitops.h>
+#include <linux/bits.h>
 #include <linux/minmax.h>
 #include <linux/string.h>
 
@@ -366,6 +367,7 @@ void drbd_uuid_mark_unconfirmed(struct drbd_uuids *ids,
 {
 	int n;
 
+	ids->previous = old;
 	for (n = 0; n < DRBD_NODES; n++) {
 		const struct drbd_uuid_peer *peer = &env->peer[n];
 		struct drbd_uuid_slot *slot = &ids->slots[n];
@@ -379,6 +381,33 @@ void drbd_uuid_mark_unconfirmed(struct drbd_uuids *ids,
 		else if (!slot->confirmed)
 			slot->confirmed = old;
 	}
+}
+
+/*
+ * @nodes have received @uuid. One that is older than the previous UUID does not
+ * count, as they may have confirmed a later one. Returns true if a slot has
+ * changed. This runs for every write, so it only visits the slots of @nodes.
+ */
+bool drbd_uuid_confirm(struct drbd_uuids *ids, u64 uuid, u64 nodes)
+{
+	bool is_current = drbd_uuid_equal(uuid, ids->current_uuid);
+	u64 confirmed = is_current ? 0 : ids->previous;
+	bool changed = false;
+
+	if (!uuid || (!is_current && !drbd_uuid_equal(uuid, ids->previous)))
+		return false;
+	/* The mask of a P_PEER_ACK has more bits than there are slots. */
+	nodes &= GENMASK_ULL(DRBD_NODES - 1, 0);
+	for (; nodes; nodes &= nodes - 1) {
+		struct drbd_uuid_slot *slot = &ids->slots[__ffs64(nodes)];
+
+		if (!slot->confirmed || slot->uuid ||
+		    slot->confirmed == confirmed)
+			continue;
+		slot->confirmed = confirmed;
+		changed = true;
+	}
+	return changed;
 }
 
 /*

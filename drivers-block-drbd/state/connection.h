@@ -45,7 +45,7 @@ struct drbd_send_batch;
 struct drbd_reconcile_peer {
 	/* mask of lost nodes for which we have answered the peer */
 	u64 answered;
-	/* only a P_PEER_ACK beyond this clears &drbd_resource.unconfirmed */
+	/* only a P_PEER_ACK beyond this clears &drbd_resource.skipped */
 	u64 skipped_at;
 	/* last lost node of which the peer has more writes than we do */
 	int lost;

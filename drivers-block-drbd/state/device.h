@@ -121,10 +121,8 @@ struct drbd_read_counters {
  *   that UUID from changing
  * @generating: a rotation is in progress [S]
  * @unannounced: new current UUID that is being stored, or 0 [S]
- * @sent_uuid: new current UUID that a Primary has sent, until a write that
- *   follows it is known to have completed; otherwise 0 [S]
- * @sent_by: node id of that Primary, which may be this node [S]
- * @sent_dagtag: its writes after this dagtag follow @sent_uuid [S]
+ * @uuid_sender: mask of the Primary that has sent the current UUID, which may
+ *   be this node, or 0; see drbd_write_uuid() [S]
  * @confirm_work: stores the changes of drbd_new_uuid_used()
  * @sb: the rest of the superblock [S]
  * @md_dirty: the superblock needs writing [S]
@@ -254,9 +252,7 @@ struct drbd_device {
 	struct mutex generation; /* new current UUID */
 	bool generating;
 	u64 unannounced;
-	u64 sent_uuid;
-	int sent_by;
-	u64 sent_dagtag;
+	u64 uuid_sender;
 	struct work_struct confirm_work;
 	struct drbd_sb sb;
 	bool md_dirty;

@@ -236,6 +236,8 @@ struct drbd_uuids {
 	 * have it, so it enters the history with the next @current_uuid
 	 */
 	u64 abandoned;
+	/* @current_uuid before the last rotation, or 0; not persistent */
+	u64 previous;
 	/*
 	 * invalidated after a crash as Primary; it has not met a disk or a
 	 * Primary since, so it has no part in a generation after @current_uuid

@@ -144,7 +144,7 @@ struct drbd_debugfs {
  * @peer_ack_work: sends the peer acks, oldest first
  * @timeout_work: checks for timeouts once a second, and aborts requests
  * @covered: dagtag up to which peer acks have been sent
- * @unconfirmed: by node id of a Primary, the nodes that may have skipped writes
+ * @skipped: by node id of a Primary, the nodes that may have skipped writes
  *   that we got from it. Like their bits, this outlasts del-peer.
  * @peer_stalled: I/O is suspended, and a peer or a resync may be waiting for
  *   peer acks; see drbd_any_peer_stalled()
@@ -203,7 +203,7 @@ struct drbd_resource {
 	struct delayed_work peer_ack_work;
 	struct delayed_work timeout_work;
 	u64 covered;
-	u64 unconfirmed[DRBD_NODES];
+	u64 skipped[DRBD_NODES];
 	bool peer_stalled;
 	enum drbd_write_order write_order;
 	u64 flush_sequence;

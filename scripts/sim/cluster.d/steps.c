@@ -244,6 +244,8 @@ static void do_expect(struct step *s)
 		why = UNREST("not as expected: not Diskless", "n%d", s->node->id);
 	if (flag(s, "partial") && node_received(s->node, 0) >= world.sectors[0])
 		why = UNREST("not as expected: a full resync", "n%d", s->node->id);
+	if (flag(s, "once") && node_received(s->node, 0) > world.sectors[0] * 5 / 4)
+		why = UNREST("not as expected: resynced twice", "n%d has received %llu sectors", s->node->id, node_received(s->node, 0));
 	if (flag(s, "marked") && !has_bits(s->node))
 		why = UNREST("not as expected: no bits are set", "n%d", s->node->id);
 	if (flag(s, "alg") && !node_has_verify_alg(s->node))
@@ -880,10 +882,10 @@ static const struct verb verbs[] = {
 	  "create, connect, and skip the initial sync, or only begin it; invalidate: as with 8.4", do_start },
 	{ "wait", "#", "ms", do_wait },
 	{ "settle", "", "wait until all is in sync, or nothing happens for 5 s", do_settle },
-	{ "expect", "n# [primary] [quorum] [secondary] [connected] [alone] [idle] [failed] [served] [good] [synced] [uptodate] [mirrored] [diskless] [partial] [marked] [unmarked] [alg] [steady] [compatible]",
+	{ "expect", "n# [primary] [quorum] [secondary] [connected] [alone] [idle] [failed] [served] [good] [synced] [uptodate] [mirrored] [diskless] [partial] [once] [marked] [unmarked] [alg] [steady] [compatible]",
 	  "fail unless it is so after ms; idle: no request or peek is pending; failed: one has; served: none has; good: never outdated or resynced; "
 	  "synced: no disk is Inconsistent; uptodate: all are UpToDate; diskless: volume 0 is; "
-	  "mirrored: takes volume 0 of all peers for UpToDate; partial: has received less than the size of volume 0; "
+	  "mirrored: takes volume 0 of all peers for UpToDate; partial: has received less than the size of volume 0; once: at most a quarter more than that; "
 	  "marked: has bits in volume 0; unmarked: has none; alg: verify-alg is unchanged; steady: no P_STATE has contradicted the role of its last COMMIT; "
 	  "compatible: has sent no UUIDs that only this driver would understand", do_expect },
 	{ "memory", "#", "fail if all nodes together have allocated more than so many KiB since the first such step", do_memory },
