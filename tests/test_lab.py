@@ -92,6 +92,17 @@ def test_captures_have_the_last_packets(tmp_path):
         net.close()
 
 
+def test_a_machine_does_not_receive_its_own_frames(cluster):
+    """Otherwise a Primary would also pay for receiving all that it replicates."""
+    lab = cluster(2, capture=False)
+    received = "cat /sys/class/net/eth0/statistics/rx_bytes"
+    assert reaches(lab[0], lab.address(1))
+    before = [int(out) for out in lab.all(received)]
+    lab[0].sh(f"for i in {{1..40}}; do head -c 1024 /dev/zero > /dev/udp/{lab.address(1)}/9; done")
+    lab[1].wait_until(f"[ $({received}) -ge {before[1] + 40 * 1024} ]")
+    assert int(lab[0].sh(received)) - before[0] < 20 * 1024
+
+
 @pytest.mark.long
 def test_machines_links_and_disks(cluster):
     """Three nodes, two networks: cut, shape, pause, kill, reboot, disk faults."""

@@ -3,6 +3,8 @@
 import functools
 import os
 import pathlib
+import socket
+import struct
 import subprocess
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -69,6 +71,20 @@ def build_lazy_ipi():
 def build_write_cache():
     """Path of the library that gives the disks of User Mode Linux a volatile cache."""
     return build("write-cache", "-shared", "-fPIC")
+
+
+@functools.cache
+def incoming_filter():
+    """Path of a classic BPF program that drops outgoing frames on a packet socket."""
+    program = [(0x20, 0, 0, 0xfffff004),                # ld #type
+               (0x15, 0, 1, socket.PACKET_OUTGOING),    # jne #PACKET_OUTGOING, keep
+               (0x06, 0, 0, 0),                         # ret #0
+               (0x06, 0, 0, 0xffffffff)]                # keep: ret #-1
+    result = BUILD / "lab" / "incoming.bpf"
+    result.parent.mkdir(parents=True, exist_ok=True)
+    temporary = result.with_suffix(".tmp%d" % os.getpid())
+    temporary.write_bytes(b"".join(struct.pack("HBBI", *instruction) for instruction in program))
+    return temporary.replace(result)
 
 
 @functools.cache

@@ -9,6 +9,7 @@ for word in $(cat /proc/cmdline); do
 	case $word in
 	lab.agent=*) agent=${word#*=} ;;
 	lab.modules=*) modules=${word#*=} ;;
+	lab.threaded_napi) threaded_napi=1 ;;
 	esac
 done
 mount -t sysfs sysfs /sys
@@ -28,6 +29,11 @@ cd /mnt/new || exit 1
 mkdir -p old usr/lib/modules
 # shellcheck source=scripts/drbdlab/init-common.sh
 . "$here/init-common.sh"
+if [ -n "${threaded_napi:-}" ]; then
+	for nic in sys/class/net/eth*; do
+		echo 1 >"$nic/threaded"
+	done
+fi
 mount --bind "$modules/lib/modules" usr/lib/modules
 cp "$agent" run/lab/agent
 mount --make-rprivate /

@@ -17,7 +17,8 @@ from .splat import find_splats
 
 MEMORY = 800    # megabytes; KASAN takes an eighth of it for its shadow
 SMP_KERNELS = ("uml", "uml-kasan", "uml-debug")
-SLABS = {"uml": ["slab_debug=FZP"], "uml-kasan": ["slab_debug=-"], "uml-debug": ["slab_debug=-"]}
+# NAPI polls in a signal handler that blocks the timer tick. The slowest kernel can stay there until RCU reports a stall.
+OPTIONS = {"uml": ["slab_debug=FZP"], "uml-kasan": ["slab_debug=-"], "uml-debug": ["slab_debug=-", "lab.threaded_napi"]}
 
 
 class UmlMachine(Machine):
@@ -44,7 +45,7 @@ class UmlMachine(Machine):
         argv = [*self._wrappers(), str(image.uml_kernel(self.kernel)), f"mem={self.memory or MEMORY}M",
                 f"ncpus={self.smp}", "seccomp=on",
                 "lpj=10000000",     # saves the calibration of the delay loop
-                *SLABS.get(self.kernel, []),
+                *OPTIONS.get(self.kernel, []),
                 f"umid={self.lab.net.holder.pid}-{self.name}",
                 "root=/dev/root", "rootfstype=hostfs", "rootflags=/", "ro", "panic=-1", "oops=panic",
                 f"init={image.HERE / 'init-uml.sh'}", f"lab.node={self.number}", f"lab.nics={self.lab.nics}",
@@ -52,7 +53,9 @@ class UmlMachine(Machine):
                 "con=null", "con0=null,fd:1", f"ssl0=fd:{agent},fd:{agent}", *self.options.split()]
         for nic, tap in enumerate(self.taps):
             # Less than the NAPI budget of 64: vector_poll() completes also after using all of it, and stalls.
-            argv.append(f"vec{nic}:transport=raw,ifname={tap},depth=63,gro=1,mac={mac(self.number, nic)}")
+            # The driver sends on one raw socket and receives on another, which would also see the sent frames.
+            argv.append(f"vec{nic}:transport=raw,ifname={tap},depth=63,gro=1,mac={mac(self.number, nic)},"
+                        f"bpffile={image.incoming_filter()}")
         argv += [f"ubd{chr(ord('a') + number)}={disk.path}" for number, disk in enumerate(self.disks)]
         return argv
 
