@@ -20,7 +20,8 @@ from drbdlab import MIB, Resource, image
 from drbdlab.workload import LostWrite
 
 ROUNDS = int(os.environ.get("ROUNDS", "100" if os.environ.get("ALL") else "3"))
-NET = {"protocol": "C", "ping-timeout": "300", "ping-int": "30", "timeout": "250", "socket-check-timeout": "10",
+# All nodes boot at once, so their connect transactions collide, and each retry waits for ping-timeout.
+NET = {"protocol": "C", "ping-timeout": "100", "ping-int": "30", "timeout": "250", "socket-check-timeout": "10",
        "connect-int": "30"}
 
 
