@@ -602,6 +602,81 @@ static void diskless_followed_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_revert_uuid(&f->ids, view, 1, &exposed));
 }
 
+/* Generations B, C and D follow A. The held writes of B are released, but retried. */
+static void diskless_released_unused_test(struct kunit *test)
+{
+	const enum drbd_node_role role = DRBD_ROLE_PRIMARY;
+	struct fixture *f = setup(test, 0, 0);
+	struct drbd_peer_uuids *view = &f->view[1];
+	struct drbd_exposed_uuid exposed = {};
+
+	f->env.role = role;
+	f->env.disk = DRBD_D_DISKLESS;
+	f->ids.exposed = A;
+	drbd_diskless_rotate_uuid(&f->ids, &f->env, &exposed, B, 1);
+	drbd_diskless_rotate_uuid(&f->ids, &f->env, &exposed, C, 2);
+	drbd_diskless_rotate_uuid(&f->ids, &f->env, &exposed, D, 3);
+	KUNIT_ASSERT_TRUE(test, drbd_diskless_release_held(&exposed, true, true));
+	*view = (struct drbd_peer_uuids) { .current_uuid = B, .history = { A } };
+	KUNIT_EXPECT_EQ(test, drbd_diskless_compare(&f->ids, &f->env, 1, &exposed, false, true),
+			DRBD_EXPOSED_OUTDATED);
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_may_revert(&f->ids, view, NULL, &exposed, role));
+	drbd_exposed_mark_used(&exposed);
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_may_revert(&f->ids, view, NULL, &exposed, role));
+}
+
+/* Node 0 has followed from A to B. Nodes 1 and 2 have reported A since. */
+static struct fixture *setup_lost_uuid(struct kunit *test)
+{
+	struct fixture *f = setup(test, 0, 0);
+	int n;
+
+	f->env.disk = DRBD_D_DISKLESS;
+	f->ids.exposed = A;
+	drbd_uuid_set_exposed(&f->ids, B, f->env.role);
+	for (n = 1; n <= 2; n++) {
+		add_peer(f, n, DRBD_D_UNKNOWN, DRBD_R_OFF);
+		f->view[n].current_uuid = A;
+		f->view[n].bitmap_mask = GENMASK(2, 0);
+		f->ids.reported |= BIT(n);
+	}
+	return f;
+}
+
+static void diskless_lost_uuid_test(struct kunit *test)
+{
+	struct fixture *f = setup_lost_uuid(test);
+
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_uuid_is_lost(&f->ids, &f->env, 1));
+	f->env.role = DRBD_ROLE_PRIMARY;
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_uuid_is_lost(&f->ids, &f->env, 1));
+
+	/* An old report only counts while the peer is connected. */
+	f = setup_lost_uuid(test);
+	f->ids.reported = BIT(1);
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_uuid_is_lost(&f->ids, &f->env, 1));
+	f->env.peer[2].repl = DRBD_R_ESTABLISHED;
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_uuid_is_lost(&f->ids, &f->env, 1));
+
+	/* Node 2 is blank, then has newer data, then data that descends from B. */
+	f->view[2].current_uuid = DRBD_UUID_JUST_CREATED;
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_uuid_is_lost(&f->ids, &f->env, 1));
+	f->view[2].current_uuid = C;
+	f->view[2].history[0] = A;
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_uuid_is_lost(&f->ids, &f->env, 1));
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_uuid_is_lost(&f->ids, &f->env, 2));
+	f->view[2].history[1] = B;
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_uuid_is_lost(&f->ids, &f->env, 2));
+
+	/* Node 1 knows of a node 3, which matters unless that is diskless. */
+	f = setup_lost_uuid(test);
+	f->view[1].bitmap_mask |= BIT(3);
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_uuid_is_lost(&f->ids, &f->env, 1));
+	add_peer(f, 3, DRBD_D_UNKNOWN, DRBD_R_OFF);
+	f->env.peer[3].no_bitmap = true;
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_uuid_is_lost(&f->ids, &f->env, 1));
+}
+
 static struct kunit_case diskless_cases[] = {
 	KUNIT_CASE(diskless_followed_test),
 	KUNIT_CASE_PARAM(diskless_rotate_test, rotate_gen_params),
@@ -621,6 +696,8 @@ static struct kunit_case diskless_cases[] = {
 	KUNIT_CASE(diskless_views_test),
 	KUNIT_CASE(diskless_revert_test),
 	KUNIT_CASE(diskless_offer_test),
+	KUNIT_CASE(diskless_released_unused_test),
+	KUNIT_CASE(diskless_lost_uuid_test),
 	{}
 };
 

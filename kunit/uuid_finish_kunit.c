@@ -140,6 +140,41 @@ static void finish_target_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_uuid_resync_finished(&f->ids, &f->env, 1, T, 5), 4);
 }
 
+/* Node 0 is synced from node 1, from generation T to A. Node 2 is absent. */
+static struct fixture *setup_absent_third(struct kunit *test)
+{
+	struct fixture *f = setup(test, 0, T);
+
+	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_SYNC_TARGET);
+	add_peer(f, 2, DRBD_D_UNKNOWN, DRBD_R_OFF);
+	f->view[1].current_uuid = A;
+	return f;
+}
+
+/* The source has yet to report that it has left node 2 behind. */
+static void finish_unreported_uuid_test(struct kunit *test)
+{
+	struct fixture *f = setup_absent_third(test);
+
+	drbd_peer_uuids_advance(&f->view[1], B);
+	drbd_uuid_resync_finished(&f->ids, &f->env, 1, T, 5);
+	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, B);
+	KUNIT_EXPECT_EQ(test, f->ids.slots[2].uuid, A);
+}
+
+/* Node 2 may have A despite the source's bitmap UUID, which takes one rotation. */
+static void finish_then_rotate_test(struct kunit *test)
+{
+	struct fixture *f = setup_absent_third(test);
+	const u64 random[2] = { FRESH, NEXT };
+
+	f->view[1].bitmap[2] = T;
+	drbd_uuid_resync_finished(&f->ids, &f->env, 1, T, 5);
+	f->env.peer[1].repl = DRBD_R_ESTABLISHED;
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_rotate(&f->ids, &f->env, BIT(2), 6, random));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_rotate(&f->ids, &f->env, BIT(2), 7, random));
+}
+
 /* Node 2, when node 0 has been synced from node 1, from generation T through A to C */
 struct third_row {
 	const char *name;
@@ -596,6 +631,8 @@ static void finish_copied_test(struct kunit *test)
 
 static struct kunit_case finish_cases[] = {
 	KUNIT_CASE(finish_target_test),
+	KUNIT_CASE(finish_unreported_uuid_test),
+	KUNIT_CASE(finish_then_rotate_test),
 	KUNIT_CASE(finish_inherits_test),
 	KUNIT_CASE(finish_obsolete_test),
 	KUNIT_CASE(finish_same_test),

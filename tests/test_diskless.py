@@ -289,3 +289,31 @@ def test_refused_attach_keeps_connections(cluster):
     for node in lab[1], lab[0]:
         node.sh("drbdadm adjust r0")
     end_identical(lab, resource, *lab)
+
+
+@pytest.mark.parametrize("client, replaced, old", [(0, 1, 2), pytest.param(2, 1, 0, marks=long)])
+def test_only_disk_with_the_exposed_uuid_is_replaced(cluster, client, replaced, old):
+    """A diskless Secondary refuses older data until all disks have it. Then it needs no restart."""
+    lab, resource = start(cluster, 3, [client])
+    client, replaced, old = lab[client], lab[replaced], lab[old]
+    write(resource, replaced, "old")
+    isolate(resource, old)
+    write(resource, replaced, "lost")
+    isolate(resource, replaced)
+    resource.down([replaced])
+    resource.create_md([replaced])
+    resource.up([replaced])
+    isolate(resource, replaced)
+    connect(resource, client, replaced)
+    for node, peer in (client, old), (old, client):
+        node.sh(f"drbdadm connect r0:{peer.name}")
+    client.wait_until("dmesg | grep 'but we need'")
+    isolate(resource, old)
+    connect(resource, old, replaced)
+    sees(resource, client, replaced, "UpToDate")
+    assert "no disk has exposed UUID" in client.sh("dmesg")
+    connect(resource, client, old)
+    resource.primary(client)
+    assert reads(client) == {"old"}
+    resource.secondary(client)
+    end_identical(lab, resource, old, replaced)

@@ -497,8 +497,8 @@ void drbd_connect_work(struct work_struct *work)
 }
 
 /*
- * Diskless: if no write has completed with the exposed UUID and no disk has it,
- * revert to this peer's UUID, or another's newer one. Returns true if reverted.
+ * Diskless: if the exposed UUID is unused or lost, and no disk has it, revert
+ * to this peer's UUID, or another's newer one. Returns true if reverted.
  */
 bool drbd_exposed_revert(struct drbd_peer_device *pd, struct drbd_uuid_env *env)
 {
@@ -509,15 +509,19 @@ bool drbd_exposed_revert(struct drbd_peer_device *pd, struct drbd_uuid_env *env)
 
 	if (pd->conn->conf.wire_protocol != DRBD_PROTOCOL_A)
 		slot = &dev->uuids.slots[pd->conn->node_id];
+	drbd_add_last_peer_uuids(dev, env);
 	/* A connected, UpToDate disk may be about to report the UUID. */
 	if (env->peer[pd->conn->node_id].disk != DRBD_D_UP_TO_DATE &&
 	    drbd_diskless_must_revert_uuid(&dev->uuids, &pd->uuids,
 					   pd->conn->node_id, &dev->exposed))
 		uuid = dev->exposed.fallback;
+	else if (dev->conf.intentional_diskless &&
+		 drbd_diskless_uuid_is_lost(&dev->uuids, env, pd->conn->node_id))
+		drbd_warn_ratelimited(pd, "no disk has exposed UUID %016llX; using %016llX\n",
+				      dev->uuids.exposed, uuid);
 	else if (!drbd_diskless_may_revert(&dev->uuids, &pd->uuids, slot,
 					   &dev->exposed, env->role))
 		return false;
-	drbd_add_last_peer_uuids(dev, env);
 	for (n = 0; n < DRBD_NODES; n++) {
 		const struct drbd_uuid_peer *peer = &env->peer[n];
 

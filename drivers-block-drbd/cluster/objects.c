@@ -298,6 +298,9 @@ void drbd_connection_unregister(struct drbd_connection *conn)
 	spin_lock_irq(&res->st.lock);
 	xa_for_each(&res->connections, node, other)
 		other->reconcile.answered |= drbd_node_mask(conn->node_id);
+	/* It may have passed the exposed UUID on to the other peers. */
+	xa_for_each(&conn->peer_devices, volume, pd)
+		pd->dev->uuids.reported = 0;
 	spin_unlock_irq(&res->st.lock);
 	down_write(&conn->transport_sem);
 	conn->unregistered = true;

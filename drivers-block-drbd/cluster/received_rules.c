@@ -7,7 +7,6 @@
  * common ancestor, or miss a real one.
  */
 
-#include <linux/bitfield.h>
 #include <linux/bitops.h>
 #include <linux/string.h>
 
@@ -65,14 +64,12 @@ static bool drbd_peer_is_past(const struct drbd_uuid_peer *peer, u64 uuid)
 static bool mark_existing_nodes(struct drbd_uuids *ids, u64 removed,
 				const struct drbd_peer_uuids *got)
 {
-	int n, unalloc = -1;
+	u64 nodes = drbd_peer_listed_nodes(got) & ~removed;
 	bool dirty = false;
+	int n;
 
-	if (got->flags & DRBD_UUID_FLAG_HAS_UNALLOC)
-		unalloc = FIELD_GET(DRBD_UUID_UNALLOC_NODE, got->flags);
 	for (n = 0; n < DRBD_NODES; n++) {
-		if (n == ids->self || n == unalloc ||
-		    !(got->bitmap_mask & ~removed & drbd_node_mask(n)) ||
+		if (n == ids->self || !(nodes & drbd_node_mask(n)) ||
 		    (ids->slots[n].flags &
 		     (DRBD_MDF_HAVE_BITMAP | DRBD_MDF_NODE_EXISTS)))
 			continue;

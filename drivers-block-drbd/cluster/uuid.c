@@ -652,6 +652,11 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 	*flush = !(got->flags & DRBD_UUID_FLAG_STABLE) &&
 		 drbd_flush_peer_reached(pd, &env, got->node_mask);
 	env.peer[node].uuids = &pd->uuids;
+	/* A disk that may have had the exposed UUID may have passed it on. */
+	if (!pd->uuids.bitmap_mask ||
+	    drbd_peer_has_uuid(&pd->uuids, dev->uuids.exposed))
+		dev->uuids.reported = 0;
+	dev->uuids.reported |= drbd_node_mask(node);
 	if (!pd->uuids_valid)
 		memset(&pd->uuids, 0, sizeof(pd->uuids));
 	pd->uuids_valid = true;

@@ -147,6 +147,12 @@ static void exposed_unmark_sync_targets(struct drbd_exposed_uuid *exposed,
 	}
 }
 
+static void uuid_list_push(u64 list[DRBD_MAX_PREDECESSORS], u64 uuid)
+{
+	memmove(&list[1], &list[0], (DRBD_MAX_PREDECESSORS - 1) * sizeof(u64));
+	list[0] = uuid;
+}
+
 /*
  * Start generation @uuid on a diskless Primary; @epoch is the one after the
  * epoch just closed. Returns the mask of peers to send P_CURRENT_UUID to, and
@@ -163,15 +169,17 @@ u64 drbd_diskless_rotate_uuid(struct drbd_uuids *ids, struct drbd_uuid_env *env,
 		memset(exposed->predecessors, 0, sizeof(exposed->predecessors));
 		exposed->held = epoch;
 	}
-	memmove(&exposed->predecessors[1], &exposed->predecessors[0],
-		(DRBD_MAX_PREDECESSORS - 1) * sizeof(u64));
-	exposed->predecessors[0] = ids->exposed;
+	uuid_list_push(exposed->predecessors, ids->exposed);
 	exposed->epoch = epoch;
-	if (!drbd_uuid_equal(exposed->unused, ids->exposed)) {
+	if (drbd_uuid_equal(exposed->unused, ids->exposed)) {
+		uuid_list_push(exposed->also_unused, ids->exposed);
+	} else {
+		memset(exposed->also_unused, 0, sizeof(exposed->also_unused));
 		exposed->last_used = ids->exposed;
 		exposed->unacked = false;
 	}
 	drbd_uuid_set_exposed(ids, uuid, env->role);
+	ids->last_exposed = 0;
 	exposed->unused = ids->exposed;
 	exposed->newest = ids->exposed;
 	exposed->absent = 0;
@@ -269,14 +277,12 @@ bool drbd_diskless_must_hold(const struct drbd_exposed_uuid *exposed,
 	       (s32)(epoch - exposed->held) >= 0;
 }
 
-static bool exposed_is_predecessor(const struct drbd_exposed_uuid *exposed,
-				   u64 uuid)
+static bool uuid_list_has(const u64 list[DRBD_MAX_PREDECESSORS], u64 uuid)
 {
 	int i;
 
-	for (i = 0; i < DRBD_MAX_PREDECESSORS && exposed->predecessors[i];
-	     i++) {
-		if (drbd_uuid_equal(exposed->predecessors[i], uuid))
+	for (i = 0; i < DRBD_MAX_PREDECESSORS && list[i]; i++) {
+		if (drbd_uuid_equal(list[i], uuid))
 			return true;
 	}
 	return false;
@@ -330,7 +336,7 @@ static bool unused_uuid_superseded(const struct drbd_uuids *ids,
 	return exposed_is_unused(ids, exposed, env->role) &&
 	       !drbd_uuid_data_accessible(env) &&
 	       !drbd_uuid_equal(view->current_uuid, exposed->last_used) &&
-	       !exposed_is_predecessor(exposed, view->current_uuid) &&
+	       !uuid_list_has(exposed->also_unused, view->current_uuid) &&
 	       drbd_peer_has_uuid(view, exposed->last_used);
 }
 
@@ -358,7 +364,7 @@ bool drbd_diskless_may_revert(const struct drbd_uuids *ids,
 	return unused &&
 	       (drbd_uuid_equal(view->current_uuid, exposed->last_used) ||
 		((role != DRBD_ROLE_PRIMARY ||
-		  exposed_is_predecessor(exposed, view->current_uuid)) &&
+		  uuid_list_has(exposed->also_unused, view->current_uuid)) &&
 		 drbd_peer_has_uuid(view, exposed->last_used)));
 }
 
@@ -381,6 +387,44 @@ bool drbd_diskless_must_revert_uuid(const struct drbd_uuids *ids,
 }
 
 /*
+ * A UUID that this node got from a peer can end up on no disk: the only disk
+ * with it is replaced, or a second diskless Primary fails to deliver it. This
+ * node would then refuse all disks for good.
+ *
+ * May a Secondary expose the UUID of node @from instead? Only if all disks have
+ * continued from the previous exposed UUID without this one, and @from has the
+ * newest data. A node that only @from knows may have a disk too. @env must have
+ * the last UUIDs of disconnected peers.
+ */
+bool drbd_diskless_uuid_is_lost(const struct drbd_uuids *ids,
+				const struct drbd_uuid_env *env, int from)
+{
+	const struct drbd_peer_uuids *view = env->peer[from].uuids;
+	u64 listed;
+	int n;
+
+	if (env->role == DRBD_ROLE_PRIMARY || !ids->last_exposed || !view ||
+	    env->peer[from].no_bitmap || drbd_uuid_unset(view->current_uuid))
+		return false;
+	listed = drbd_peer_listed_nodes(view) & ~drbd_node_mask(ids->self);
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *peer = &env->peer[n];
+		u64 node = drbd_node_mask(n);
+
+		if (peer->configured ? peer->no_bitmap : !(listed & node))
+			continue;
+		if (!drbd_uuid_connected(peer) && !(ids->reported & node))
+			return false;
+		/* A peer that connects while detached sends no bitmap UUIDs. */
+		if (!peer->uuids || !peer->uuids->bitmap_mask ||
+		    !drbd_peer_has_uuid(peer->uuids, ids->last_exposed) ||
+		    drbd_peer_has_uuid(peer->uuids, ids->exposed))
+			return false;
+	}
+	return !drbd_diskless_newer_peers(ids, env, from);
+}
+
+/*
  * Go back to @uuid. If that is an unused generation too, the disk that has it
  * may give it up as well, so it must remain possible to go back further.
  */
@@ -389,17 +433,11 @@ void drbd_diskless_revert(struct drbd_uuids *ids,
 			  enum drbd_node_role role)
 {
 	bool unused = drbd_uuid_equal(exposed->unused, ids->exposed);
-	int i;
 
 	drbd_uuid_set_exposed(ids, uuid, role);
 	exposed->unconfirmed = false;
-	for (i = 0; unused && i < DRBD_MAX_PREDECESSORS; i++) {
-		if (drbd_uuid_equal(exposed->predecessors[i],
-				    exposed->last_used))
-			break;
-		if (drbd_uuid_equal(exposed->predecessors[i], uuid))
-			exposed->unused = ids->exposed;
-	}
+	if (unused && uuid_list_has(exposed->also_unused, uuid))
+		exposed->unused = ids->exposed;
 }
 
 /*
@@ -445,7 +483,7 @@ drbd_diskless_compare(const struct drbd_uuids *ids,
 	if (unused_uuid_superseded(ids, env, view, exposed))
 		return newer;
 	if (exposed->unconfirmed && can_replay &&
-	    exposed_is_predecessor(exposed, view->current_uuid))
+	    uuid_list_has(exposed->predecessors, view->current_uuid))
 		return DRBD_EXPOSED_RELABEL;
 	if (exposed->unconfirmed && !io_error)
 		return DRBD_EXPOSED_OUTDATED;
@@ -505,7 +543,8 @@ bool drbd_diskless_peer_behind(const struct drbd_uuids *ids,
 	if (!exposed->unconfirmed || io_error)
 		return true;
 	if (exposed->predecessors[0])
-		return !exposed_is_predecessor(exposed, view->current_uuid);
+		return !uuid_list_has(exposed->predecessors,
+				      view->current_uuid);
 	return exposed->released &&
 	       !drbd_peer_has_uuid(view, exposed->released);
 }

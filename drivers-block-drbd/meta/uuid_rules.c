@@ -92,6 +92,16 @@ bool drbd_uuid_push_history(struct drbd_uuids *ids, u64 uuid)
 	return true;
 }
 
+/* Mask of the nodes that @view has a slot for, without the unallocated one */
+u64 drbd_peer_listed_nodes(const struct drbd_peer_uuids *view)
+{
+	int unalloc = FIELD_GET(DRBD_UUID_UNALLOC_NODE, view->flags);
+
+	if (view->flags & DRBD_UUID_FLAG_HAS_UNALLOC && unalloc < DRBD_NODES)
+		return view->bitmap_mask & ~drbd_node_mask(unalloc);
+	return view->bitmap_mask;
+}
+
 /*
  * Does the peer have generation @uuid or a descendant of it? Also true while it
  * is being resynced to one. Only its disk state tells if the data is usable.
@@ -118,6 +128,8 @@ void drbd_peer_uuids_advance(struct drbd_peer_uuids *view, u64 uuid)
 {
 	u64 old = view->current_uuid & ~DRBD_UUID_PRIMARY;
 
+	if (!view->advanced_from && !drbd_uuid_equal(old, uuid))
+		view->advanced_from = old;
 	view->current_uuid = uuid;
 	if (!drbd_uuid_unset(old) && !drbd_uuid_equal(old, uuid) &&
 	    !drbd_uuid_in_history(view->history, old))
@@ -147,6 +159,8 @@ void drbd_uuid_set_exposed(struct drbd_uuids *ids, u64 uuid,
 	if (drbd_uuid_equal(uuid, ids->exposed) ||
 	    drbd_uuid_equal(uuid, DRBD_UUID_JUST_CREATED))
 		return;
+	ids->last_exposed = ids->exposed;
+	ids->reported = 0;
 	ids->exposed = uuid_with_primary_bit(uuid, role);
 }
 
@@ -341,12 +355,18 @@ static bool absent_node_may_have_uuid(const struct drbd_uuids *ids,
 		if (!peer->configured && n != ids->self &&
 		    ids->slots[n].flags & SLOT_IN_USE)
 			return true;
-		if (!peer->configured || drbd_uuid_connected(peer))
+		if (!peer->configured)
 			continue;
-		/* A sync target may have finished just before it was lost. */
-		if (peer->disk == DRBD_D_INCONSISTENT ||
-		    drbd_uuid_equal(peer->told, ids->current_uuid))
+		if (drbd_uuid_connected(peer)) {
+			/* Its disk is absent all the same if it is detached. */
+			if (peer->disk >= DRBD_D_NEGOTIATING ||
+			    !(ids->slots[n].flags & DRBD_MDF_HAVE_BITMAP))
+				continue;
+		} else if (peer->disk == DRBD_D_INCONSISTENT ||
+			   drbd_uuid_equal(peer->told, ids->current_uuid)) {
+			/* Its resync may have ended just before it was lost. */
 			return true;
+		}
 		/* The slot differs only in DRBD_UUID_PRIMARY. */
 		if (drbd_uuid_equal(ids->slots[n].uuid, ids->current_uuid))
 			return true;

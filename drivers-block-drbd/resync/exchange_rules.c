@@ -453,6 +453,27 @@ static u64 slots_to_inherit(const struct drbd_uuids *ids,
 	return mask;
 }
 
+/*
+ * If the source has yet to report its new UUID, a bitmap UUID of 0 in its @view
+ * refers to the old one. Assume that it leaves the absent disks behind with
+ * that, or they would need a full resync from us.
+ */
+static void anticipate_bitmap_uuids(const struct drbd_uuid_env *env,
+				    struct drbd_peer_uuids *view)
+{
+	int n;
+
+	if (drbd_uuid_unset(view->advanced_from))
+		return;
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *peer = &env->peer[n];
+
+		if (peer->configured && !drbd_uuid_connected(peer) &&
+		    !view->bitmap[n])
+			view->bitmap[n] = view->advanced_from;
+	}
+}
+
 /**
  * drbd_uuid_resync_finished() - adopt the source's UUIDs after a resync
  * @ids: the UUID set
@@ -471,13 +492,14 @@ u64 drbd_uuid_resync_finished(struct drbd_uuids *ids,
 			      u64 start, u64 dagtag)
 {
 	struct drbd_peer_uuids *view = env->peer[source].uuids;
-	u64 inherit = slots_to_inherit(ids, env, view, start);
-	u64 behind = 0;
+	u64 inherit, behind = 0;
 	u64 outdated = 0;
 	u64 old = ids->current_uuid;
 	bool same = drbd_uuid_equal(start, view->current_uuid);
 	int n;
 
+	anticipate_bitmap_uuids(env, view);
+	inherit = slots_to_inherit(ids, env, view, start);
 	for (n = DRBD_HISTORY_UUIDS - 1; n >= 0; n--)
 		drbd_uuid_push_history(ids, view->history[n]);
 	for (n = 0; n < DRBD_NODES; n++) {
@@ -513,6 +535,8 @@ u64 drbd_uuid_resync_finished(struct drbd_uuids *ids,
 	}
 	drbd_uuid_set_current(ids, view->current_uuid, env->role);
 	drbd_uuid_push_history(ids, old);
+	/* The source may not know that an absent node has its generation. */
+	ids->attached = ids->current_uuid;
 
 	for (n = 0; n < DRBD_NODES; n++)
 		view->bitmap[n] = n == ids->self ? 0 : ids->slots[n].uuid;

@@ -185,6 +185,8 @@ static void drbd_resync_adopt_uuids(struct drbd_peer_device *pd,
 						    pd->conn->node_id,
 						    pd->resync.start_uuid,
 						    dev->res->dagtag.now);
+	/* If a new UUID arrives before the state change, this is repeated. */
+	pd->resync.start_uuid = dev->uuids.current_uuid;
 	drbd_bm_mark_partial_nodes(dev, partial);
 	found->split = drbd_uuid_split_sources(&dev->uuids, &env);
 	if (result->disk == DRBD_D_UP_TO_DATE &&

@@ -123,6 +123,8 @@ struct drbd_exposed_uuid {
 	bool unacked;
 	/* the last generation before it that may contain writes */
 	u64 last_used;
+	/* the generations between @last_used and @unused, newest first */
+	u64 also_unused[DRBD_MAX_PREDECESSORS];
 	/* UUID last created here; 0 once a node in @absent may have it */
 	u64 newest;
 	/* mask of the peers that were left behind by @newest */
@@ -226,6 +228,13 @@ struct drbd_uuids {
 	u64 current_uuid;	/* identifies the data on the local disk */
 	/* identifies the data last exposed to applications; not persistent */
 	u64 exposed;
+	/* the previous @exposed, or 0 if we rotated it without a disk */
+	u64 last_exposed;
+	/*
+	 * mask of the peers that have sent their UUIDs since they could last
+	 * have got @exposed; see drbd_diskless_uuid_is_lost()
+	 */
+	u64 reported;
 	/*
 	 * @current_uuid at the last time, such as the attach, when we may have
 	 * missed a peer's report that it has resynced an absent node
@@ -265,6 +274,8 @@ struct drbd_peer_uuids {
 	/* the weak nodes, the Primary neighbors of an unstable sender, or 0 */
 	u64 node_mask;
 	u64 bitmap_mask; /* node ids for which @bitmap is valid */
+	/* not sent: @current_uuid before drbd_peer_uuids_advance(), or 0 */
+	u64 advanced_from;
 	/* bitmap UUIDs by node id, DRBD_UUID_UNKNOWN where not known */
 	u64 bitmap[DRBD_NODES];
 	/* older generations, newest first, padded with 0 */
