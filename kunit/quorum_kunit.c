@@ -165,8 +165,8 @@ static void quorum_own_vote_test(struct kunit *test)
  * @own: U UpToDate, P Inconsistent, O Outdated, C Consistent, D intentionally
  *	or X accidentally diskless.
  * @peers: one vote letter each; F is connected and accidentally diskless.
- *	Suffixes: "q" is quorate, "?" may be newer, "!" was outdated by force.
- *	A "+" makes this a forced promotion.
+ *	Suffixes: "q" is quorate, "?" may be newer, "!" was outdated by force,
+ *	"j" is joining. A "+" makes this a forced promotion.
  * @had_real, @had: the real and the enforced quorum before the change.
  * @how: * by tiebreaker, N by a quorate peer.
  *
@@ -248,22 +248,24 @@ static const struct decide_row decide_rows[] = {
 	{ 'O', "K", MAJ, OFF, 1, 1, 2, 2, 0, 1, 0, 0, '-' },
 	{ 'C', "U U", MAJ, OFF, 1, 1, 3, 2, 0, 3, 2, 1, '-' },
 	{ 'D', "U U", MAJ, OFF, 1, 1, 2, 2, 0, 2, 2, 1, '-' },
-	{ 'D', "U K", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 1, '*' },
+	/* No tie is broken for an UpToDate disk that lacks quorum itself. */
+	{ 'D', "P K", MAJ, OFF, 1, 1, 2, 2, 0, 1, 0, 1, '*' },
+	{ 'D', "U K", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 0, '-' },
 	{ 'D', "U K", MAJ, OFF, 0, 1, 2, 2, 0, 1, 1, 0, '-' },
 	{ 'D', "K K", MAJ, OFF, 1, 1, 2, 2, 0, 0, 0, 0, '-' },
 	{ 'D', "Uq K", MAJ, OFF, 0, 1, 2, 2, 0, 1, 1, 1, 'N' },
 	{ 'D', "U U K", MAJ, OFF, 1, 1, 3, 2, 0, 2, 2, 1, '-' },
-	{ 'D', "U K D", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 1, '*' },
+	{ 'D', "U K D", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 0, '-' },
 	{ 'X', "U K", MAJ, OFF, 1, 1, 3, 2, 0, 1, 1, 0, '-' },
 	{ 'X', "Uq K", MAJ, OFF, 0, 1, 3, 2, 0, 1, 1, 1, 'N' },
-	{ 'D', "U U K K", MAJ, OFF, 1, 1, 4, 3, 0, 2, 2, 1, '*' },
-	{ 'D', "U Q", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 1, '*' },
-	{ 'D', "U O", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 1, '*' },
+	{ 'D', "U U K K", MAJ, OFF, 1, 1, 4, 3, 0, 2, 2, 0, '-' },
+	{ 'D', "U Q", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 0, '-' },
+	{ 'D', "U O", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 0, '-' },
 	{ 'D', "U O", MAJ, OFF, 0, 0, 2, 2, 0, 1, 1, 0, '-' },
 	/* A diskless node cannot tell if the Outdated ones were resynced. */
 	{ 'D', "Uq O O", MAJ, OFF, 1, 1, 3, 2, 0, 1, 1, 1, 'N' },
 	{ 'D', "U O O", MAJ, OFF, 1, 1, 3, 2, 0, 1, 1, 0, '-' },
-	{ 'D', "F U", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 1, '*' },
+	{ 'D', "F U", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 0, '-' },
 	{ 'D', "F U U K", MAJ, OFF, 0, 0, 4, 3, 0, 2, 2, 0, '-' },
 	{ 'U', "F K", MAJ, OFF, 0, 0, 3, 2, 0, 2, 1, 1, '-' },
 	{ 'U', "F? K", MAJ, OFF, 0, 0, 3, 2, 0, 1, 1, 0, '-' },
@@ -283,6 +285,11 @@ static const struct decide_row decide_rows[] = {
 	{ 'D', "U K M M", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 0, '-' },
 	/* A quorate peer only counts on a diskless node. */
 	{ 'U', "Uq K K K", MAJ, OFF, 0, 1, 5, 3, 0, 2, 2, 0, '-' },
+	/* A joining voter gives no quorum that a tiebreaker could preserve. */
+	{ 'U', "Uqj D", MAJ, OFF, 0, 0, 2, 2, 0, 1, 2, 0, '-' },
+	{ 'U', "Uqj D", MAJ, OFF, 1, 1, 2, 2, 0, 2, 2, 1, '-' },
+	{ 'U', "Uj D", MAJ, OFF, 0, 0, 2, 2, 0, 2, 2, 1, '-' },
+	{ 'U', "Uqj M", MAJ, OFF, 0, 0, 2, 2, 0, 2, 2, 1, '-' },
 	/* An odd number of voters has no tie. */
 	{ 'U', "U K K K D", MAJ, OFF, 1, 1, 5, 3, 0, 2, 2, 0, '-' },
 	/* Two short of a majority. */
@@ -381,9 +388,11 @@ static void quorum_decide_test(struct kunit *test)
 			nodes[id - 1].maybe_newer = true;
 		if (*p == '!')
 			nodes[id - 1].forced_out = true;
+		if (*p == 'j')
+			nodes[id - 1].joining = true;
 		if (*p == '+')
 			self.forced = true;
-		if (strchr("q?!+ ", *p))
+		if (strchr("q?!j+ ", *p))
 			continue;
 		if (id == 3)
 			id = DRBD_NODES - 5;

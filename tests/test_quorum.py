@@ -270,3 +270,28 @@ def test_new_volume_fails_no_writes(cluster):
     wait_view(resource, lab[0], lambda seen: seen[2][lab[1].name][0] == "Connecting", "is still connected")
     assert lab[0].run(f"dd if=/dev/zero of={resource.device} bs=4k count=1 oflag=direct").rc
     finish(lab, resource)
+
+
+@pytest.mark.parametrize("through", ["tiebreaker", "voter"])
+def test_voter_returns_over_one_link(cluster, through):
+    """A voter that was discounted connects to one node, and the cluster splits again. Only one side may keep quorum."""
+    lab, resource, _ = quorate_cluster(cluster, 3, [2], {"on-no-quorum": "io-error"})
+    stayed, returned, tiebreaker = lab
+    isolate(lab, resource, returned)
+    members = f"/sys/kernel/debug/drbd/resources/{resource.name}/members"
+    stayed.wait_until(f"grep -qx '0x0*5' {members}")
+    returned.wait_until(f"grep -qx '0x0*2' {members}")
+    peer = tiebreaker if through == "tiebreaker" else stayed
+    rejoin(lab, resource, returned, [peer])
+    for node, other in (returned, peer), (peer, returned):
+        wait_view(resource, node, lambda seen, p=other.name: seen[2][p][0] == "Connected", "does not connect")
+    if through == "tiebreaker":
+        stayed.sh(f"drbdsetup disconnect {resource.name} {tiebreaker.number} --force")
+        left, quorate = tiebreaker, []
+    else:
+        returned.wait_until(f"drbdsetup status {resource.name} --verbose | grep -q quorum:yes")
+        stayed.sh(f"drbdadm disconnect {resource.name}:{returned.name}")
+        left, quorate = returned, [0, 2]
+    wait_view(resource, left, lambda seen: seen[2][stayed.name][0] == "Connecting", "is still connected")
+    assert [node.number for node in lab if has_quorum(resource, node)] == quorate
+    finish(lab, resource)

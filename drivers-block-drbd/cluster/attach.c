@@ -526,6 +526,7 @@ static int drbd_attach_mark_new_blocks(struct drbd_attach_ctx *a, u64 size)
 	if (old < size && !drbd_attach_area_is_clean(&dev->sb, &a->conf))
 		drbd_bm_slots_set(dev, DRBD_BM_ALL_SLOTS, fresh);
 	drbd_attach_merge_resync_bits(dev);
+	drbd_req_mark_diskless_writes(dev);
 	for (i = 0; i < DRBD_NODES; i++) {
 		struct drbd_sb_peer *peer = &dev->sb.peers[i];
 

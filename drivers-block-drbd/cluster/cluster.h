@@ -296,6 +296,9 @@ int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag);
 
 /* uuid.c */
 bool drbd_uuid_revise_claim(struct drbd_peer_device *pd);
+void drbd_forget_raised_peer(struct drbd_device *dev, int node, int peer,
+			     const struct drbd_twopc_env *env,
+			     const struct drbd_twopc_apply *apply);
 void drbd_doubt_absent_nodes(struct drbd_peer_device *pd);
 bool drbd_peer_primary_overtaken(struct drbd_peer_device *pd);
 void drbd_forget_outdated_peers(struct drbd_device *dev, u64 nodes);

@@ -69,6 +69,8 @@ static void drbd_state_refresh_peer(struct drbd_states *st,
 
 	sp->bitmap_uuid = dev->uuids.slots[node].uuid;
 	sp->oos_bits = drbd_volume_out_of_sync(dev, node);
+	if (sp->old.repl == DRBD_R_OFF || sp->old.disk != DRBD_D_INCONSISTENT)
+		sp->finishing = false;
 	if (!pd)
 		return;
 	sp->bitmap = pd->conf.bitmap;
@@ -84,6 +86,7 @@ static void drbd_state_refresh_peer(struct drbd_states *st,
 static void drbd_state_refresh_inputs(struct drbd_states *st)
 {
 	struct drbd_resource *res = drbd_states_resource(st);
+	const struct drbd_twopc *tp = &res->cluster.tp;
 	struct drbd_state_vector *s = &st->s;
 	unsigned int c, d, i;
 
@@ -107,6 +110,9 @@ static void drbd_state_refresh_inputs(struct drbd_states *st)
 		sc->two_primaries = conn->conf.two_primaries;
 		sc->verify_alg = conn->conf.verify_alg[0];
 		sc->allow_remote_read = conn->conf.allow_remote_read;
+		sc->voted = drbd_twopc_connects(tp, sc->node_id) &&
+			    tp->state == DRBD_TWOPC_REPLIED &&
+			    tp->answer == DRBD_TWOPC_YES;
 		s->peer_requests |= !list_empty(&conn->in.order);
 	}
 	for (d = 0; d < s->ndev; d++) {
@@ -191,13 +197,15 @@ static void drbd_state_compute_quorum(struct drbd_states *st, unsigned int d,
 		node->repl = sp->new.repl;
 		node->disk = sp->new.disk;
 		/* The flag of a peer that is just being lost is out of date. */
-		node->outdated &= sp->old.repl == DRBD_R_OFF;
+		node->outdated &= sp->old.repl == DRBD_R_OFF &&
+				  sp->old.disk == sp->new.disk;
 		node->bitmap = sp->bitmap;
 		node->tiebreaker = !pd || pd->conf.peer_tiebreaker;
 		node->remote_read = st->s.conn[c].allow_remote_read;
 		node->doubted = pd && !dev->uuids.slots[id].uuid &&
 				dev->doubted & drbd_node_mask(id);
 		node->quorate = pd && pd->quorate;
+		node->joining = pd && pd->state.conn < DRBD_R_ESTABLISHED;
 		node->forced_out = sp->new.forced_out;
 		node->maybe_newer = pd && drbd_voter_may_be_newer(pd, sd, sp);
 	}
@@ -311,6 +319,9 @@ static void drbd_state_effect_atomic(struct drbd_states *st,
 	case DRBD_DO_RESTART_RECEIVER:
 		if (!conn)
 			break;
+		/* The peer may have committed its connect, and need fencing. */
+		if (st->s.conn[drbd_states_conn(st, e->node_id)].voted)
+			conn->fenced = conn->connects - 1;
 		drbd_transport_abort(conn->transport);
 		/* The receiver may be waiting before it cleans up. */
 		wake_up_all(&conn->wait);

@@ -967,8 +967,9 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 	leaves_behind = before == DRBD_R_BEHIND &&
 			drbd_repl_is_source(state->conn);
 	repl = sp->old.repl == DRBD_R_OFF ? DRBD_R_ESTABLISHED : sp->old.repl;
-	/* A diskless node's quorum depends on this, which is not in st->s. */
-	if (own < DRBD_D_NEGOTIATING && pd->quorate != state->quorum)
+	/* Quorum depends on these, which are not in st->s. */
+	if ((own < DRBD_D_NEGOTIATING && pd->quorate != state->quorum) ||
+	    (last < DRBD_R_ESTABLISHED && !drbd_req_state(pd->dev)->old.quorum))
 		flags = DRBD_CHG_HARD | DRBD_CHG_FORCE_RECALC;
 	pd->state = *state;
 	pd->quorate = state->quorum;
@@ -1081,6 +1082,7 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 /* Until we have sent the new disk's UUIDs, the two comparisons would differ. */
 static bool drbd_attach_uuids_unsent(struct drbd_peer_device *pd)
 {
+	const struct drbd_twopc *tp = &pd->dev->res->cluster.tp;
 	struct drbd_states *st = &pd->dev->res->st;
 	int c, d;
 
@@ -1089,10 +1091,14 @@ static bool drbd_attach_uuids_unsent(struct drbd_peer_device *pd)
 	d = drbd_states_dev(st, pd->dev->volume);
 	if (c < 0 || d < 0 || st->s.conn[c].old.cstate != DRBD_C_CONNECTED)
 		return false;
-	return st->s.dev[d].old.disk == DRBD_D_ATTACHING ||
-	       (st->s.dev[d].old.disk == DRBD_D_NEGOTIATING &&
-		drbd_state_pd(&st->s, d, c)->old.repl >= DRBD_R_ESTABLISHED &&
-		READ_ONCE(pd->told_disk) != DRBD_D_NEGOTIATING);
+	/* Until we commit, an answer can only be to an earlier attach. */
+	if (st->s.dev[d].old.disk == DRBD_D_ATTACHING)
+		return tp->state == DRBD_TWOPC_APPLYING &&
+		       tp->msg.volume == pd->dev->volume &&
+		       tp->msg.mask & DRBD_STATE_DISK;
+	return st->s.dev[d].old.disk == DRBD_D_NEGOTIATING &&
+	       drbd_state_pd(&st->s, d, c)->old.repl >= DRBD_R_ESTABLISHED &&
+	       READ_ONCE(pd->told_disk) != DRBD_D_NEGOTIATING;
 }
 
 /* Handle P_STATE. An error makes the receiver drop the connection. */

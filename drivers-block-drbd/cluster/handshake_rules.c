@@ -515,10 +515,12 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 		return;
 	if ((split || (source && (used || crashed))) && !quorate && !own->uuid) {
 		/* Ours is unused if the peer has yet to confirm it. */
-		if (!own->confirmed ||
-		    !drbd_peer_has_uuid(c->view, own->confirmed))
+		if (own->confirmed && drbd_peer_has_uuid(c->view, own->confirmed))
+			r->d.fix = DRBD_FIX_REVERT_SELF;
+		else if (split && contested && c->connecting && !h->revert_overdue)
+			r->notices |= DRBD_HS_MAYBE_UNUSED;
+		else
 			return;
-		r->d.fix = DRBD_FIX_REVERT_SELF;
 	} else if ((wait && (split || (took_over && !peer_quorate))) ||
 		   (source && h->defer_resync)) {
 		r->notices |= DRBD_HS_MAYBE_UNUSED;

@@ -605,6 +605,27 @@ static void drbd_sizes_leave_dataless(struct drbd_device *dev,
 }
 
 /*
+ * A diskless node only follows the growth of its peers once all have grown.
+ * Catch up on that if the last one was lost before it could report.
+ */
+static void drbd_sizes_catch_up(struct drbd_device *dev)
+{
+	struct drbd_connection *conn;
+	struct drbd_peer_device *pd;
+	struct size_exchange x;
+
+	drbd_for_each_connection(dev->res, conn) {
+		pd = drbd_peer_device_find(conn, dev->volume);
+		if (!pd)
+			continue;
+		if (drbd_peer_repl(pd) >= DRBD_R_ESTABLISHED &&
+		    pd->sizes.c_size > get_capacity(dev->disk))
+			drbd_sizes_evaluate(pd, NULL, false, &x);
+		drbd_peer_device_put(pd);
+	}
+}
+
+/*
  * Agree on size and logical block size with a connecting peer, whose first
  * @state says how much its sizes count. Bitmaps and writes need the same size
  * on both sides, so the handshake is repeated until both announce the same. An
@@ -656,6 +677,8 @@ int drbd_sizes_handshake(struct drbd_peer_device *pd,
 		return -EPROTO;
 	}
 	drbd_sizes_leave_dataless(pd->dev, &x);
+	if (smaller && !x.here.own_max)
+		drbd_sizes_catch_up(pd->dev);
 	/* Other peers reply with P_SIZES if their disks have grown. */
 	if (smaller && x.offer.has_data && x.here.smallest_attached)
 		drbd_send_sizes_to_peers(pd->dev, 0);

@@ -367,6 +367,55 @@ static void drbd_twopc_drop_half_open(struct drbd_resource *res,
 	drbd_connection_put(conn);
 }
 
+/* Is @msg part of a connect that we vote on, in a cluster with tiebreakers? */
+static bool drbd_twopc_may_join(const struct drbd_resource *res,
+				const struct drbd_twopc_env *env,
+				const struct drbd_twopc_msg *msg)
+{
+	const struct drbd_twopc *tp = &res->cluster.tp;
+
+	return res->st.s.quorum_on && env->diskless &&
+	       tp->state != DRBD_TWOPC_IDLE && tp->msg.tid == msg->tid &&
+	       tp->msg.initiator == msg->initiator &&
+	       tp->msg.initiator != tp->me && drbd_twopc_is_connect(&tp->msg);
+}
+
+/*
+ * Pass @msg to the state machine.
+ *
+ * A node that has left without quorum can get it back by connecting to any
+ * member, and keep it with a tiebreaker after it has lost us. So it is a member
+ * again from the PREPARE on, as the COMMIT may not reach us. Only the ABORT of
+ * the initiator undoes that. The COMMIT adds the nodes behind it, which may be
+ * those tiebreakers.
+ */
+static void drbd_twopc_feed(struct drbd_connection *conn,
+			    struct drbd_twopc_env *env,
+			    const struct drbd_twopc_msg *msg, bool waited)
+{
+	struct drbd_resource *res = conn->res;
+	bool active = drbd_twopc_may_join(res, env, msg);
+	u64 initiator = drbd_node_mask(msg->initiator);
+	struct drbd_cluster *cl = &res->cluster;
+
+	if (active && msg->cmd == DRBD_TWOPC_COMMIT &&
+	    msg->flags & DRBD_TWOPC_HAS_REACHABLE)
+		env->members |= msg->reachable_nodes & DRBD_TWOPC_REAL_NODES;
+	if (active && msg->cmd == DRBD_TWOPC_ABORT &&
+	    !(msg->nodes_to_reach & initiator))
+		env->members &= ~cl->joining;
+	drbd_twopc_packet(&cl->tp, env, conn->node_id, msg, waited, &cl->acts);
+	if (!active && drbd_twopc_may_join(res, env, msg)) {
+		u64 both = initiator | drbd_node_mask(msg->target);
+
+		/* For the target itself, see quorum_premature(). */
+		cl->joining = msg->target == res->node_id ? 0 :
+							    both & ~env->members;
+		env->members |= cl->joining;
+	}
+	res->st.s.old.members = env->members;
+}
+
 /*
  * Handle PREPARE, COMMIT or ABORT. Called by the receiver, which may have to
  * wait here for another transaction to end.
@@ -410,8 +459,7 @@ void drbd_cluster_packet(struct drbd_connection *conn,
 		drbd_twopc_fill_env(res, &env);
 		env.known_volume = msg->volume == DRBD_NO_VOLUME ||
 				   drbd_states_dev(&res->st, msg->volume) >= 0;
-		drbd_twopc_packet(&cl->tp, &env, conn->node_id, msg, waited,
-				  &cl->acts);
+		drbd_twopc_feed(conn, &env, msg, waited);
 		spin_unlock_irq(&res->st.lock);
 		drbd_twopc_run_actions(res, &f);
 		mutex_unlock(&cl->mutex);

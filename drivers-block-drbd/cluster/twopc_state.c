@@ -357,11 +357,14 @@ static void drbd_twopc_note_joined(struct drbd_resource *res, int writer,
 /* Two other nodes connect, which can change their disks before they tell us. */
 static void drbd_twopc_others_connect(struct drbd_resource *res,
 				      const struct drbd_twopc_msg *msg,
-				      u64 primaries)
+				      const struct drbd_twopc_apply *apply)
 {
+	u64 primaries = apply->primary_nodes;
+	struct drbd_twopc_env env;
 	struct drbd_device *dev;
 	unsigned long volume;
 
+	drbd_twopc_fill_env(res, &env);
 	drbd_twopc_note_joined(res, msg->initiator, msg->target);
 	drbd_twopc_note_joined(res, msg->target, msg->initiator);
 	xa_for_each(&res->devices, volume, dev) {
@@ -372,6 +375,10 @@ static void drbd_twopc_others_connect(struct drbd_resource *res,
 			drbd_note_raised_rival(dev, msg->initiator, msg->target);
 		if (primaries & drbd_node_mask(msg->initiator))
 			drbd_note_raised_rival(dev, msg->target, msg->initiator);
+		drbd_forget_raised_peer(dev, msg->initiator, msg->target, &env,
+					apply);
+		drbd_forget_raised_peer(dev, msg->target, msg->initiator, &env,
+					apply);
 	}
 }
 
@@ -426,7 +433,7 @@ static void drbd_twopc_propose(struct drbd_resource *res,
 	}
 	if (drbd_twopc_is_connect(msg) && !apply->initiator &&
 	    msg->target != DRBD_NO_NODE && msg->target != res->node_id)
-		drbd_twopc_others_connect(res, msg, apply->primary_nodes);
+		drbd_twopc_others_connect(res, msg, apply);
 	/* Unlike a vote, a PREPARE follows the P_STATE on the data stream. */
 	if (drbd_twopc_is_empty(msg))
 		xa_for_each(&res->devices, volume, dev)

@@ -699,6 +699,9 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 	    !pd->uuids.dirty_bits && !connecting && !dev->outdated)
 		sp->old.got_stable = true;
 	todo = drbd_uuid_received(&dev->uuids, &env, node, &ctx);
+	/* That is not meant for a disk that the peer did not know of. */
+	if (env.disk < DRBD_D_INCONSISTENT && pd->state.pdsk == DRBD_D_DISKLESS)
+		todo &= ~DRBD_RECV_SKIP_SYNC;
 	/*
 	 * A disk that only we have lost still takes a rotation of our own. That
 	 * includes our own disk, if the peer's UUID predates its failure.
@@ -741,6 +744,32 @@ static void __drbd_forget_outdated_peers(struct drbd_device *dev, u64 nodes)
 		     sp->old.disk == DRBD_D_OUTDATED))
 			sp->new.disk = DRBD_D_UNKNOWN;
 	}
+}
+
+/*
+ * Called in the state change for a connect of two other nodes. If the absent
+ * @node has our generation, @peer can make it UpToDate without a resync, and
+ * no UUIDs would tell us. It could then take over without our vote.
+ */
+void drbd_forget_raised_peer(struct drbd_device *dev, int node, int peer,
+			     const struct drbd_twopc_env *env,
+			     const struct drbd_twopc_apply *apply)
+{
+	struct drbd_states *st = &dev->res->st;
+	const struct drbd_state_pd *sp = drbd_states_pd(st, node, dev->volume);
+
+	if (st->s.old.role == DRBD_ROLE_PRIMARY || dev->uuids.slots[node].uuid ||
+	    !sp || sp->old.repl != DRBD_R_OFF || sp->old.disk != DRBD_D_OUTDATED)
+		return;
+	sp = drbd_states_pd(st, peer, dev->volume);
+	/* A diskless Primary needs our quorum until half of the disks are back. */
+	if (sp && sp->old.disk == DRBD_D_DISKLESS &&
+	    2 * hweight64(env->diskful & apply->members) <=
+	    hweight64(env->diskful))
+		return;
+	if (apply->primary_nodes ? apply->primary_nodes & drbd_node_mask(peer) :
+				   sp && sp->old.disk == DRBD_D_UP_TO_DATE)
+		__drbd_forget_outdated_peers(dev, drbd_node_mask(node));
 }
 
 /* Disconnected peers were resynced by others: forget their disk states. */

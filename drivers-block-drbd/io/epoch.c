@@ -713,16 +713,17 @@ bool drbd_defer_uuids(struct drbd_peer_device *pd, bool got_stable)
 }
 
 /* Queue P_OUT_OF_SYNC. If that fails, force a reconnect instead. */
-static void drbd_peer_req_queue_out_of_sync(struct drbd_peer_req *req, int node)
+void drbd_out_of_sync_tell(struct drbd_device *dev, int node, u64 sector,
+			   u32 bytes)
 {
-	struct drbd_peer_device *pd = drbd_device_peer(req->pd->dev, node);
+	struct drbd_peer_device *pd = drbd_device_peer(dev, node);
 	struct drbd_out_of_sync_job *oos;
 
 	if (!pd)
 		return;
 	oos = drbd_out_of_sync_alloc(GFP_ATOMIC);
 	if (oos)
-		drbd_out_of_sync_queue(oos, pd, req->sector, req->bytes);
+		drbd_out_of_sync_queue(oos, pd, sector, bytes);
 	else
 		drbd_transport_abort(pd->conn->transport);
 }
@@ -847,7 +848,8 @@ static void drbd_peer_req_update_bitmap(struct drbd_peer_req *req, bool acked,
 				     req->bytes, true);
 	for (node = 0; plan->tell && node < DRBD_NODES; node++) {
 		if (plan->tell & drbd_node_mask(node))
-			drbd_peer_req_queue_out_of_sync(req, node);
+			drbd_out_of_sync_tell(dev, node, req->sector,
+					      req->bytes);
 	}
 }
 

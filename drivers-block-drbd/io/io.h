@@ -106,6 +106,7 @@ struct drbd_interval *drbd_interval_next(struct drbd_device *dev, u64 sector,
  * @dagtag: position in the write stream, for writes with data
  * @uuid: from drbd_write_uuid(), likewise
  * @epoch: epoch number
+ * @marked: mask of the peers that only know of it from our bitmap
  * @begun: time of allocation, in jiffies
  * @sent: time it was last sent to any peer, or else logged, in jiffies
  * @ack: the peer ack of older writes; see drbd_req_peer_ack_due()
@@ -134,6 +135,7 @@ struct drbd_req {
 	u64 dagtag;
 	u64 uuid;
 	u32 epoch;
+	u32 marked;
 	u64 begun;
 	u64 sent;
 	struct drbd_peer_ack ack;
@@ -208,6 +210,7 @@ struct drbd_req *drbd_log_oldest_unconfirmed(struct drbd_connection *conn,
 void drbd_log_append(struct drbd_req *req);
 struct drbd_req *drbd_req_find(struct drbd_device *dev, u64 sector, u64 id);
 void drbd_req_forget_peer(struct drbd_device *dev, int node);
+void drbd_req_mark_diskless_writes(struct drbd_device *dev);
 void drbd_req_mark_in_flight(struct drbd_peer_device *pd);
 bool drbd_req_can_replay(struct drbd_device *dev, int node);
 bool drbd_req_acked_unstable(struct drbd_device *dev, int node);
@@ -434,6 +437,8 @@ void drbd_out_of_sync_pool_exit(void);
 struct drbd_out_of_sync_job *drbd_out_of_sync_alloc(gfp_t gfp);
 void drbd_out_of_sync_queue(struct drbd_out_of_sync_job *oos,
 			    struct drbd_peer_device *pd, u64 sector, u32 bytes);
+void drbd_out_of_sync_tell(struct drbd_device *dev, int node, u64 sector,
+			   u32 bytes);
 bool drbd_defer_uuids(struct drbd_peer_device *pd, bool got_stable);
 int drbd_got_peer_ack(struct drbd_connection *conn, u32 number, int volume,
 		      const union drbd_wire_body *body);

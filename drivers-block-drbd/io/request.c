@@ -283,6 +283,54 @@ static u64 drbd_req_acked_peers(struct drbd_req *req)
 }
 
 /*
+ * May a request be retried, to wait for a packet that @node need not send? Only
+ * for ping-timeout, and only once until the state changes.
+ */
+static bool drbd_req_may_wait_for(struct drbd_device *dev, int node)
+{
+	struct drbd_peer_device *pd = drbd_device_peer(dev, node);
+	struct drbd_io_state *io = &dev->io;
+	u64 now = get_jiffies_64();
+
+	if (!pd || !(io->send_data & drbd_node_mask(node)))
+		return false;
+	if (!io->retry_until)
+		io->retry_until = now + pd->conn->conf.ping_timeo * HZ / 10;
+	return time_before64(now, io->retry_until);
+}
+
+/*
+ * The disk that we have lost may lack the writes that a flush covers. Until the
+ * peers have stored a new UUID, it would be the sync source after a crash. No
+ * ack tells when they have, as an empty flush is not sent.
+ */
+static bool drbd_flush_awaits_uuid(struct drbd_device *dev)
+{
+	u64 nodes = ~drbd_io_state(dev)->stale;
+
+	for (; dev->exposed.unconfirmed && nodes; nodes &= nodes - 1) {
+		int node = __ffs64(nodes);
+		struct drbd_peer_device *pd = drbd_device_peer(dev, node);
+
+		if (pd && pd->uuids.advanced_from &&
+		    drbd_uuid_equal(pd->uuids.advanced_from,
+				    dev->uuids.current_uuid) &&
+		    drbd_req_may_wait_for(dev, node))
+			return true;
+	}
+	return false;
+}
+
+/* Is there no new UUID yet that records what a disk has missed? */
+static bool drbd_new_uuid_outstanding(struct drbd_device *dev)
+{
+	struct drbd_state_dev *sd = drbd_req_state(dev);
+
+	return sd && (sd->old.want_new_uuid || dev->generating ||
+		      drbd_io_state(dev)->unstable);
+}
+
+/*
  * Could a resync still undo this write? It is restarted then. Mainly, a disk
  * has missed it while no new current UUID records that yet, and could be the
  * source after a crash. A discard promises nothing, so it only needs quorum.
@@ -298,9 +346,11 @@ static bool drbd_req_untracked(struct drbd_req *req,
 	const u16 mask = DRBD_REQ_EXP_BARRIER_ACK | DRBD_REQ_NET_OK;
 	bool missed = req->r.state & local &&
 		      !(req->r.state & DRBD_REQ_LOCAL_OK);
-	struct drbd_state_dev *sd;
 	int node;
 
+	if (!req->r.size)
+		return (missed && drbd_new_uuid_outstanding(req->dev)) ||
+		       drbd_flush_awaits_uuid(req->dev);
 	/*
 	 * A volume that fails its I/O releases held requests of all volumes, so
 	 * a discard can get here while I/O is suspended.
@@ -318,6 +368,9 @@ static bool drbd_req_untracked(struct drbd_req *req,
 	/* Our disk was attached later; its sync source may lack the write. */
 	if (io->disk == DRBD_D_UP_TO_DATE && !(req->r.state & local))
 		return true;
+	/* Likewise a peer that has joined since, as the source of our disk. */
+	if (~io->stale & ~(u64)req->r.peers)
+		return true;
 	/* The nodes that have quorum now may lack this write, or undo it. */
 	if (io->suspended && !io->quorate &&
 	    (io->disk != DRBD_D_UP_TO_DATE || drbd_req_acked_peers(req)))
@@ -329,15 +382,17 @@ static bool drbd_req_untracked(struct drbd_req *req,
 		if (req->r.net[node] & DRBD_REQ_NET_LOST ?
 		    ~io->stale : ~io->stale & drbd_node_mask(node))
 			return true;
+		/* Its P_NEG_ACK may have overtaken the end of its resync. */
+		if (!(req->r.net[node] & DRBD_REQ_NET_LOST) &&
+		    drbd_req_may_wait_for(req->dev, node))
+			return true;
 		missed = true;
 	}
 	/* Only a newer UUID records the miss, and no disk may have that yet. */
 	if (missed && req->dev->exposed.unconfirmed &&
 	    !drbd_epoch_reached(req->epoch, req->dev->exposed.epoch))
 		return true;
-	sd = missed ? drbd_req_state(req->dev) : NULL;
-	return sd &&
-	       (sd->old.want_new_uuid || req->dev->generating || io->unstable);
+	return missed && drbd_new_uuid_outstanding(req->dev);
 }
 
 static bool drbd_req_failed_on(struct drbd_req *req, u64 peers)
@@ -398,7 +453,8 @@ static u32 drbd_req_complete(struct drbd_req *req)
 		/* The sectors are accounted by the retry. */
 		bdev_end_io_acct(req->master->bi_bdev, bio_op(req->master), 0,
 				 req->begun);
-		if (drbd_req_failed_on(req, ~io->stale))
+		if (drbd_req_failed_on(req, ~io->stale | io->send_data) ||
+		    (!req->r.size && verdict.untracked))
 			drbd_req_retry_later(dev, req->master);
 		else
 			bio_list_add(&dev->waiting, req->master);
@@ -442,6 +498,27 @@ static u32 drbd_req_queue_oos(struct drbd_req *req, u32 newly)
 	return fx;
 }
 
+/*
+ * The sync targets in @nodes got the bit of @req while it was in flight. They
+ * may have cleared it by a resync from a third node that had not got the write.
+ */
+static void drbd_req_remind_targets(struct drbd_req *req, u64 nodes)
+{
+	struct drbd_device *dev = req->dev;
+
+	for (; nodes; nodes &= nodes - 1) {
+		int node = __ffs64(nodes);
+		struct drbd_state_pd *sp =
+			drbd_states_pd(&dev->res->st, node, dev->volume);
+
+		if (sp && req->r.peers & ~drbd_node_mask(node) &&
+		    (sp->old.repl == DRBD_R_WF_BITMAP_S ||
+		     drbd_repl_is_source(sp->old.repl)))
+			drbd_out_of_sync_tell(dev, node, req->sector,
+					      req->r.size);
+	}
+}
+
 /* Set the bits for all nodes that lack @req. Returns the slots that changed. */
 static u32 drbd_req_update_bitmap(struct drbd_req *req)
 {
@@ -483,6 +560,7 @@ static u32 drbd_req_done(struct drbd_req *req, bool *al_wanted)
 
 			drbd_bm_mark_partial_nodes(dev, ok);
 			fx |= drbd_req_queue_oos(req, newly);
+			drbd_req_remind_targets(req, req->marked & ~ok);
 		}
 	}
 	fx |= drbd_request_settle(&req->r);
@@ -1201,6 +1279,23 @@ void drbd_req_forget_peer(struct drbd_device *dev, int node)
 	}
 }
 
+/*
+ * A disk is being attached: set the bits of the writes that began without it.
+ * Its activity log does not cover them, and a peer only marks them if they
+ * arrive before the new disk state does.
+ */
+void drbd_req_mark_diskless_writes(struct drbd_device *dev)
+{
+	struct drbd_req *req;
+
+	guard(spinlock_irq)(&dev->res->st.lock);
+	list_for_each_entry(req, &dev->res->writes, writes) {
+		if (req->dev == dev && !(req->r.state & DRBD_REQ_LOCAL_OK))
+			drbd_oos_update(dev, DRBD_BM_ALL_SLOTS, 0, req->sector,
+					req->r.size);
+	}
+}
+
 /* Before sending the bitmap, set the bits of writes the peer may lack. */
 void drbd_req_mark_in_flight(struct drbd_peer_device *pd)
 {
@@ -1211,11 +1306,13 @@ void drbd_req_mark_in_flight(struct drbd_peer_device *pd)
 	lockdep_assert_held(&pd->dev->res->st.lock);
 
 	list_for_each_entry(req, &dev->res->writes, writes) {
-		if (req->dev == dev && req->r.size &&
-		    !(drbd_request_ok_nodes(&req->r, dev->res->node_id) &
-		      drbd_node_mask(node)))
-			drbd_oos_update_peer(dev, node, req->sector,
-					     req->r.size, true);
+		if (req->dev != dev || !req->r.size ||
+		    drbd_request_ok_nodes(&req->r, dev->res->node_id) &
+		    drbd_node_mask(node))
+			continue;
+		drbd_oos_update_peer(dev, node, req->sector, req->r.size, true);
+		if (!(req->r.net[node] & DRBD_REQ_NET_QUEUED))
+			req->marked |= drbd_node_mask(node);
 	}
 }
 

@@ -802,6 +802,8 @@ req_outcome(const struct drbd_request *req,
 		return DRBD_REQ_ERROR;
 	if (req->state & DRBD_REQ_WRITE && req->size)
 		return req_write_outcome(req, verdict);
+	if (req->state & DRBD_REQ_WRITE && verdict->untracked)
+		return DRBD_REQ_RESTART;
 	return DRBD_REQ_SUCCESS;
 }
 

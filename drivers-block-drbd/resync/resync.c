@@ -768,12 +768,21 @@ int drbd_got_enable_replication(struct drbd_connection *conn,
 			sp->replicate_next = p->body.enable;
 		return 0;
 	}
-	drbd_change_begin(&chg, &conn->res->st, DRBD_CHG_LOCAL_ONLY);
+	drbd_change_begin(&chg, &conn->res->st,
+			  DRBD_CHG_LOCAL_ONLY | DRBD_CHG_FORCE_RECALC);
 	chg.cause = "enable-replication";
 	sp = drbd_pd_state(pd);
-	if (sp)
+	if (sp) {
 		drbd_state_want_replication(sp, p->body.enable);
+		sp->finishing = p->body.enable;
+	}
 	drbd_change_end(&chg);
+	/*
+	 * Once we have answered its P_FLUSH_REQUESTS, the peer can take over. A
+	 * crash must not leave DRBD_MDF_PEER_OUTDATED on our disk then.
+	 */
+	if (READ_ONCE(conn->res->st.s.old.role) == DRBD_ROLE_PRIMARY)
+		drbd_md_sync(pd->dev);
 	return 0;
 }
 

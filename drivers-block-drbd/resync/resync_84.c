@@ -38,6 +38,11 @@ void drbd_sync_uuid_create(struct drbd_peer_device *pd)
 		drbd_uuid_start_source_84(&dev->uuids, pd->conn->node_id,
 					  dev->res->dagtag.now,
 					  get_random_u64());
+		/*
+		 * The target ends up with our current UUID, even if we have
+		 * never sent it because it came from that node.
+		 */
+		pd->told.current_uuid = dev->uuids.current_uuid;
 		/* The packet may leave before the state change stores this. */
 		dev->uuids.slots[pd->conn->node_id].flags |=
 			DRBD_MDF_PEER_OUTDATED;
@@ -58,6 +63,7 @@ void drbd_sync_uuid_queue(struct drbd_peer_device *pd)
 {
 	lockdep_assert_held(&pd->dev->res->st.lock);
 	pd->resync.sync_uuid_due = true;
+	pd->resync.requested = false;
 	pd->resync.sync_uuid_dagtag = pd->dev->res->dagtag.now;
 	pd->conn->out.sync_uuid_due = true;
 	drbd_sender_kick(pd->conn);
@@ -226,7 +232,7 @@ int drbd_resync_reported_84(struct drbd_peer_device *pd)
 	if (failed ? left <= failed : !left && up_to_date)
 		return drbd_resync_finish_source(pd);
 	/* Nothing was resynced yet, so the report is older than the resync. */
-	if (left >= total)
+	if (left >= total && !READ_ONCE(r->requested))
 		return 0;
 	drbd_warn(pd,
 		  "peer ended the resync with %llu bits left; reconnecting\n",

@@ -343,6 +343,7 @@ int drbd_rs_got_request(struct drbd_connection *conn,
 	spin_lock_irq(&res->st.lock);
 	drbd_rs_add(rs, pd, DRBD_INTERVAL_RESYNC_READ, b->sector, b->blksize,
 		    b->block_id);
+	pd->resync.requested = true;
 	rs->iv.unblocked = drbd_rs_source_unblocked;
 	drbd_rs_want_dagtag(rs, b);
 	rs->thin = p->kind->number == DRBD_P_RS_THIN_REQ ||

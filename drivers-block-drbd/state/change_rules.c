@@ -190,6 +190,18 @@ static void finish_negotiation(const struct rule_ctx *at)
 }
 
 /*
+ * The link fails between our vote for a connect and its COMMIT. The peer may
+ * have committed, which makes an Outdated disk with our data UpToDate.
+ */
+static bool peer_raised_unseen(const struct rule_ctx *at)
+{
+	return at->conn->voted && at->conn->old.cstate == DRBD_C_CONNECTING &&
+	       at->conn->new.cstate < DRBD_C_CONNECTING &&
+	       at->pd->new.disk == DRBD_D_OUTDATED &&
+	       drbd_uuid_equal(at->pd->current_uuid, at->dev->exposed_uuid);
+}
+
+/*
  * Reset what is no longer known about a lost peer. A sync target that is not
  * paused and has no bits left may have just become UpToDate. As DUnknown, it
  * still counts as a voter, or both partitions could consider themselves the
@@ -208,7 +220,8 @@ static void reset_lost_peer(const struct rule_ctx *at)
 		return;
 	pd->new.resync_susp_peer = false;
 	if (pd->new.disk < DRBD_D_INCONSISTENT ||
-	    pd->new.disk > DRBD_D_UNKNOWN || (rising && !pd->oos_bits))
+	    pd->new.disk > DRBD_D_UNKNOWN || (rising && !pd->oos_bits) ||
+	    peer_raised_unseen(at))
 		pd->new.disk = DRBD_D_UNKNOWN;
 	if (pd->old.repl >= DRBD_R_ESTABLISHED)
 		pd->new.resync_active = false;

@@ -67,6 +67,7 @@ struct drbd_io_state {
 	u64 send_data;		/* peers that get the data of a write */
 	u64 send_oos;		/* peers that get P_OUT_OF_SYNC instead */
 	u64 unaware;		/* see drbd_target_unaware() */
+	u64 retry_until;	/* jiffies; see drbd_req_may_wait_for() */
 };
 
 /* Per-CPU counters of the reads that bypass the state lock */

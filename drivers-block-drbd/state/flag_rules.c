@@ -126,6 +126,7 @@ u32 drbd_md_peer_flags(const struct drbd_state_vector *s, unsigned int d,
 {
 	const struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
 	u32 flags = s->dev[d].slot_flags[s->conn[c].node_id];
+	bool finishing = pd->finishing && pd->new.repl > DRBD_R_OFF;
 	enum drbd_disk disk = pd->new.disk;
 
 	if (!(flags & DRBD_MDF_HAVE_BITMAP))
@@ -133,7 +134,7 @@ u32 drbd_md_peer_flags(const struct drbd_state_vector *s, unsigned int d,
 	flags = md_assign_flag(flags, DRBD_MDF_PEER_CONNECTED,
 			       pd->new.repl > DRBD_R_OFF);
 	flags = md_assign_flag(flags, DRBD_MDF_PEER_OUTDATED,
-			       disk == DRBD_D_INCONSISTENT ||
+			       (disk == DRBD_D_INCONSISTENT && !finishing) ||
 			       disk == DRBD_D_OUTDATED);
 	flags = md_assign_flag(flags, DRBD_MDF_PEER_FENCING,
 			       s->conn[c].fencing != DRBD_FENCING_DONT_CARE);

@@ -181,6 +181,9 @@ void drbd_quorum_count(const struct drbd_quorum_self *self,
 		if (diskless && vote == DRBD_VOTE_UP_TO_DATE &&
 		    nodes[i].quorate)
 			counts->quorate_peers++;
+		if (vote == DRBD_VOTE_UP_TO_DATE && nodes[i].quorate &&
+		    nodes[i].joining)
+			counts->joining++;
 		if (vote == DRBD_VOTE_PRESENT && nodes[i].maybe_newer)
 			unproven++;
 		else if (vote == DRBD_VOTE_PRESENT &&
@@ -211,6 +214,16 @@ void drbd_quorum_count(const struct drbd_quorum_self *self,
 			counts->votes[DRBD_VOTE_QUORUMLESS];
 		counts->votes[DRBD_VOTE_QUORUMLESS] = 0;
 	}
+	/*
+	 * Nor is a tie broken for disks that have no quorum themselves. The
+	 * other half may have discounted them, and need no tiebreaker.
+	 */
+	if (diskless && !counts->quorate_peers &&
+	    counts->votes[DRBD_VOTE_UP_TO_DATE]) {
+		counts->votes[DRBD_VOTE_MISSING] +=
+			counts->votes[DRBD_VOTE_DISKLESS];
+		counts->votes[DRBD_VOTE_DISKLESS] = 0;
+	}
 }
 
 /*
@@ -227,6 +240,20 @@ static bool quorum_kept_by_tiebreaker(const struct drbd_quorum_counts *counts,
 	       result->visible + 1 == result->quorum_at &&
 	       result->up_to_date >= result->redundancy_at &&
 	       diskless >= all / 2 + 1;
+}
+
+/*
+ * A voter that has quorum without us keeps it if it misses the COMMIT of the
+ * connect, or crashes before it has stored the new members. So it cannot give
+ * us quorum yet if the tiebreakers would preserve that once it is lost.
+ */
+static bool quorum_premature(const struct drbd_quorum_counts *counts,
+			     const struct drbd_quorum_result *result)
+{
+	struct drbd_quorum_result without = *result;
+
+	without.visible -= counts->joining;
+	return counts->joining && quorum_kept_by_tiebreaker(counts, &without);
 }
 
 static bool quorum_reached(const struct drbd_quorum_options *options,
@@ -279,6 +306,10 @@ void drbd_quorum_decide(const struct drbd_quorum_options *options,
 				   counts->votes[DRBD_VOTE_DISKLESS] +
 				   counts->votes[DRBD_VOTE_MISSING] > 2;
 		result->real = true;
+	}
+	if (!had_real_quorum && quorum_premature(counts, result)) {
+		result->visible -= counts->joining;
+		result->real = false;
 	}
 	if (!result->real && had_real_quorum &&
 	    quorum_kept_by_tiebreaker(counts, result)) {

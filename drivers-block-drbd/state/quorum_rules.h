@@ -63,6 +63,7 @@ struct drbd_quorum_node {
 	bool tiebreaker;	/* option peer-tiebreaker of the peer device */
 	bool remote_read;	/* option allow-remote-read of the connection */
 	bool quorate;		/* it reported quorum in its last P_STATE */
+	bool joining;		/* that P_STATE was part of the handshake */
 	bool has_bitmap;	/* metadata: it has a bitmap slot */
 	bool exists;		/* metadata: it is known to exist */
 	bool seen;		/* metadata: it has been seen with a disk */
@@ -78,6 +79,8 @@ struct drbd_quorum_counts {
 	unsigned int votes[DRBD_VOTES];	/* number of nodes, by enum drbd_vote */
 	/* on a diskless node, the UpToDate peers that have quorum */
 	unsigned int quorate_peers;
+	/* reachable voters that had quorum without us, and are still joining */
+	unsigned int joining;
 };
 
 unsigned int drbd_quorum_votes_needed(u32 setting, unsigned int voters);

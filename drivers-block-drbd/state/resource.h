@@ -74,6 +74,7 @@ struct drbd_cluster {
 	 * and no other node has come or gone since; under the state lock
 	 */
 	u64 known_lost;
+	u64 joining;	/* members added by the PREPARE of the last connect */
 	/*
 	 * store the disks as Outdated, see drbd_outdate_early(); changed under
 	 * both @mutex and the state lock

@@ -179,6 +179,7 @@ struct drbd_state_conn {
 	bool two_primaries;
 	bool verify_alg;	/* a verify algorithm is configured */
 	bool allow_remote_read;
+	bool voted;		/* we have agreed to the peer's connect */
 };
 
 /* A device in the state vector */
@@ -228,6 +229,7 @@ struct drbd_state_pd {
 	bool replicate_next;
 	/* @new.peer_replication once this node becomes Inconsistent */
 	bool peer_replicate_next;
+	bool finishing;		/* it has asked for writes, to end its resync */
 	/*
 	 * on a diskless node: the peer has the UUID before the exposed one, but
 	 * all writes that it lacks are still incomplete and can be resent. It
