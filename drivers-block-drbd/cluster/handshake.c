@@ -967,7 +967,7 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 	leaves_behind = before == DRBD_R_BEHIND &&
 			drbd_repl_is_source(state->conn);
 	repl = sp->old.repl == DRBD_R_OFF ? DRBD_R_ESTABLISHED : sp->old.repl;
-	/* Quorum depends on these, which are not in st->s. */
+	/* Quorum depends on the peer's last P_STATE, which is not in st->s. */
 	if ((own < DRBD_D_NEGOTIATING && pd->quorate != state->quorum) ||
 	    (last < DRBD_R_ESTABLISHED && !drbd_req_state(pd->dev)->old.quorum))
 		flags = DRBD_CHG_HARD | DRBD_CHG_FORCE_RECALC;

@@ -699,7 +699,7 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 	    !pd->uuids.dirty_bits && !connecting && !dev->outdated)
 		sp->old.got_stable = true;
 	todo = drbd_uuid_received(&dev->uuids, &env, node, &ctx);
-	/* That is not meant for a disk that the peer did not know of. */
+	/* A disk that the peer did not know of still needs its initial sync. */
 	if (env.disk < DRBD_D_INCONSISTENT && pd->state.pdsk == DRBD_D_DISKLESS)
 		todo &= ~DRBD_RECV_SKIP_SYNC;
 	/*

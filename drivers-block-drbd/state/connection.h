@@ -316,7 +316,7 @@ struct drbd_resync {
 	bool sync_uuid_due; /* P_SYNC_UUID has to be sent to an 8.4 target */
 	/* the position in the stream of writes to send it at */
 	u64 sync_uuid_dagtag;
-	bool requested;		/* that target has asked for data since */
+	bool requested;		/* the 8.4 target has sent a resync request */
 	struct list_head targets; /* our requests as target, retired in order */
 	struct list_head sources; /* the peer's requests */
 	/* the peer's requests, delayed in favor of application I/O */

@@ -216,7 +216,7 @@ void drbd_quorum_count(const struct drbd_quorum_self *self,
 	}
 	/*
 	 * Nor is a tie broken for disks that have no quorum themselves. The
-	 * other half may have discounted them, and need no tiebreaker.
+	 * other half may no longer count them as voters, and keep quorum.
 	 */
 	if (diskless && !counts->quorate_peers &&
 	    counts->votes[DRBD_VOTE_UP_TO_DATE]) {

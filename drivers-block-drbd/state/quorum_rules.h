@@ -63,7 +63,7 @@ struct drbd_quorum_node {
 	bool tiebreaker;	/* option peer-tiebreaker of the peer device */
 	bool remote_read;	/* option allow-remote-read of the connection */
 	bool quorate;		/* it reported quorum in its last P_STATE */
-	bool joining;		/* that P_STATE was part of the handshake */
+	bool joining;		/* it has not reported Established yet */
 	bool has_bitmap;	/* metadata: it has a bitmap slot */
 	bool exists;		/* metadata: it is known to exist */
 	bool seen;		/* metadata: it has been seen with a disk */

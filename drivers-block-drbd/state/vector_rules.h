@@ -229,7 +229,7 @@ struct drbd_state_pd {
 	bool replicate_next;
 	/* @new.peer_replication once this node becomes Inconsistent */
 	bool peer_replicate_next;
-	bool finishing;		/* it has asked for writes, to end its resync */
+	bool finishing;		/* this sync target sent P_ENABLE_REPLICATION */
 	/*
 	 * on a diskless node: the peer has the UUID before the exposed one, but
 	 * all writes that it lacks are still incomplete and can be resent. It
