@@ -113,6 +113,30 @@ def test_grow_while_writing(cluster):
     finish(lab, resource)
 
 
+def test_grow_under_a_diskless_primary(cluster):
+    """The Primary stops replicating to the target of the new area before the source has heard of that resync."""
+    lab, resource = bring_up(cluster, capture=False, **{"peer-ack-delay": "1"})
+    client, servers = lab[2], lab.nodes[:2]
+    client.sh(f"drbdadm detach {resource.name}")
+    resource.primary(client)
+    lab.parallel(lambda node: lower(node, LARGE))
+    lab.shape(0, 1, delay_ms=500)
+    # Each block is written once, so that no later write hides the loss of one.
+    writer = client.spawn(f"for i in $(seq {(SMALL - 1) * 256}); do [ -e /run/stop ] && exit; "
+                          f"dd if=/dev/urandom of={resource.device} bs=4k seek=$i count=1 oflag=direct status=none || exit; "
+                          "sleep 0.05; done")
+    lab[0].sh(f"drbdadm resize {resource.name}")
+    wait_size(lab, LARGE)
+    lab[0].sh("until dmesg | grep -q 'began resync as source'; do sleep 0.2; done")
+    client.sh("touch /run/stop")
+    writer.wait(300)
+    client.sh("rm /run/stop")
+    in_sync(lab, resource, servers)
+    sums = resource.data_checksums(nodes=servers)
+    assert sums[0] == sums[1]
+    resource.secondary(client)
+
+
 @long
 def test_grow_without_a_peer(cluster):
     """Only who knows that the peer has space lets the device grow; the peer follows when it is back."""

@@ -926,29 +926,13 @@ static int drbd_detach_forced(struct drbd_device *dev, struct drbd_cmd *cmd)
 	return rv == DRBD_SS_IS_DISKLESS ? DRBD_SS_NOTHING_TO_DO : rv;
 }
 
-/*
- * Right after a resize, the peers of a Primary still show as UpToDate, but are
- * about to become its sync targets.
- */
-static bool drbd_detach_leaves_targets_only(struct drbd_device *dev)
+static bool drbd_primary_needs_disk(struct drbd_device *dev)
 {
-	struct drbd_states *st = &dev->res->st;
-	const struct drbd_state_pd *sp;
-	struct drbd_peer_device *pd;
-	bool targets = false;
-	int node;
+	struct drbd_resource *res = dev->res;
 
-	guard(spinlock_irq)(&st->lock);
-	for (node = 0; node < DRBD_NODES; node++) {
-		sp = drbd_states_pd(st, node, dev->volume);
-		pd = drbd_device_peer(dev, node);
-		if (!sp || !pd || sp->old.disk != DRBD_D_UP_TO_DATE)
-			continue;
-		if (!pd->resync.start_direct || pd->resync.start_target)
-			return false;
-		targets = true;
-	}
-	return targets && st->s.old.role == DRBD_ROLE_PRIMARY;
+	guard(spinlock_irq)(&res->st.lock);
+	return res->st.s.old.role == DRBD_ROLE_PRIMARY &&
+	       drbd_has_only_good_disk(res, dev->volume);
 }
 
 /*
@@ -1000,7 +984,7 @@ int drbd_detach(struct drbd_device *dev, const struct drbd_detach_parms *parms,
 	if (down_interruptible(&res->change))
 		return DRBD_ERR_INTR;
 	dev->conf.intentional_diskless |= parms->intentional_diskless;
-	if (drbd_detach_leaves_targets_only(dev))
+	if (drbd_primary_needs_disk(dev))
 		rv = DRBD_SS_NO_UP_TO_DATE_DISK;
 	else
 		rv = drbd_change_after_uuids(dev, &own);

@@ -169,6 +169,7 @@ void drbd_openers_report(struct drbd_resource *res, struct drbd_cmd *cmd);
 
 bool drbd_fence_wanted(struct drbd_connection *conn, bool unknown);
 bool drbd_fence_peer(struct drbd_connection *conn);
+bool drbd_close_half_open(struct drbd_resource *res);
 void drbd_fence_on_conn_loss(struct drbd_connection *conn);
 void drbd_fence_work(struct work_struct *work);
 void drbd_fence_resume_io(struct drbd_connection *conn, bool anyway);
@@ -245,6 +246,7 @@ void drbd_check_revert_timeouts(struct drbd_peer_device *pd,
 
 /* Disconnecting at the request of the admin */
 
+bool drbd_has_only_good_disk(struct drbd_resource *res, int volume);
 void drbd_outdate_early(struct drbd_resource *res,
 			const struct drbd_twopc_msg *granted_84);
 int drbd_conn_disconnect(struct drbd_connection *conn, bool force,

@@ -249,6 +249,13 @@ static noinline_for_stack bool drbd_uuids_crossed(struct drbd_peer_device *pd)
 	    env.disk == DRBD_D_UP_TO_DATE && env.peer[node].disk == env.disk &&
 	    drbd_uuid_report_pending(ids, &env, node))
 		return true;
+	/* It has adopted ours since, from a Primary that is gone by now. */
+	if (env.disk == DRBD_D_UP_TO_DATE && env.peer[node].disk == env.disk &&
+	    drbd_uuid_equal(pd->acked_uuid, ids->current_uuid) &&
+	    !ids->slots[node].uuid &&
+	    !drbd_peer_has_uuid(&pd->uuids, ids->current_uuid) &&
+	    drbd_uuid_known(ids, pd->uuids.current_uuid))
+		return true;
 	return drbd_uuid_crossed_promotion(ids, &env, node);
 }
 

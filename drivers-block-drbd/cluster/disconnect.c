@@ -51,17 +51,35 @@ static void drbd_disconnect_modify(struct drbd_resource *res,
 	drbd_state_set_cstate(s, c, DRBD_C_DISCONNECTING);
 }
 
-/* Does a volume have an UpToDate disk here, but on none of the peers? */
-static bool drbd_has_only_good_disk(const struct drbd_state_vector *s)
+static bool drbd_peer_stays_up_to_date(struct drbd_peer_device *pd)
 {
-	unsigned int c, d;
+	const struct drbd_state_pd *sp = pd ? drbd_pd_state(pd) : NULL;
+
+	/* Right after a resize, our sync targets still show as UpToDate. */
+	return sp && sp->old.disk == DRBD_D_UP_TO_DATE &&
+	       !drbd_peer_is_sync_target(pd);
+}
+
+/*
+ * Does @volume, or any with DRBD_NO_VOLUME, have an UpToDate disk here, but on
+ * none of the peers?
+ */
+bool drbd_has_only_good_disk(struct drbd_resource *res, int volume)
+{
+	const struct drbd_state_vector *s = &res->st.s;
+	unsigned int d;
+	int node;
+
+	lockdep_assert_held(&res->st.lock);
 
 	for (d = 0; d < s->ndev; d++) {
-		bool only = s->dev[d].old.disk == DRBD_D_UP_TO_DATE;
+		struct drbd_device *dev =
+			xa_load(&res->devices, s->dev[d].volume);
+		bool only = dev && s->dev[d].old.disk == DRBD_D_UP_TO_DATE &&
+			    (volume == DRBD_NO_VOLUME || volume == dev->volume);
 
-		for (c = 0; c < s->nconn; c++)
-			only &= drbd_state_pd(s, d, c)->old.disk !=
-				DRBD_D_UP_TO_DATE;
+		for (node = 0; only && node < DRBD_NODES; node++)
+			only = !drbd_peer_stays_up_to_date(drbd_device_peer(dev, node));
 		if (only)
 			return true;
 	}
@@ -83,7 +101,7 @@ static const struct drbd_twopc_msg *drbd_agreed_msg(struct drbd_resource *res)
 		return NULL;
 	guard(spinlock_irq)(&res->st.lock);
 	if (tp->state == DRBD_TWOPC_PREPARING &&
-	    drbd_has_only_good_disk(&res->st.s))
+	    drbd_has_only_good_disk(res, DRBD_NO_VOLUME))
 		return NULL;
 	return &tp->msg;
 }
@@ -235,7 +253,7 @@ static u64 drbd_dependent_primaries(struct drbd_resource *res)
 	bool needed;
 
 	guard(spinlock_irq)(&res->st.lock);
-	needed = s->quorum_on || drbd_has_only_good_disk(s);
+	needed = s->quorum_on || drbd_has_only_good_disk(res, DRBD_NO_VOLUME);
 	for (c = 0; needed && c < s->nconn; c++) {
 		if (s->conn[c].old.peer_role == DRBD_ROLE_PRIMARY)
 			nodes |= drbd_node_mask(s->conn[c].node_id);

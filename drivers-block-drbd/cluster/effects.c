@@ -73,6 +73,8 @@ static void drbd_state_refresh_peer(struct drbd_states *st,
 		sp->finishing = false;
 	if (!pd)
 		return;
+	sp->finished &= sp->old.repl > DRBD_R_ESTABLISHED &&
+			pd->state.disk == DRBD_D_UP_TO_DATE;
 	sp->bitmap = pd->conf.bitmap;
 	sp->uuids_received = pd->uuids_valid;
 	sp->current_uuid = pd->uuids_valid ? pd->uuids.current_uuid : 0;
@@ -652,7 +654,7 @@ static void drbd_device_effect(struct drbd_device *dev,
 		drbd_helper_call_async(dev->res, dev, NULL, "quorum-lost");
 		break;
 	case DRBD_DO_FLUSH_REQUESTS:
-		drbd_flush_send(dev->res);
+		drbd_flush_send(dev);
 		break;
 	default:
 		break;

@@ -35,6 +35,7 @@ static void drbd_handshake_reset_volume(struct drbd_peer_device *pd)
 	pd->told_valid = false;
 	atomic64_set(&pd->up_to_date_until, 0);
 	pd->target_until = 0;
+	pd->acked_uuid = 0;
 	pd->disk_failing = false;
 	pd->sizes_valid = false;
 	pd->consider_resync = false;
@@ -754,6 +755,28 @@ static bool drbd_handshake_peer_rebooted(struct drbd_peer_device *pd)
 	return true;
 }
 
+#define IN_TRANSIT_ATTEMPTS	5
+
+/*
+ * Has the new UUID of a Primary that both disks are connected to only reached
+ * one of them? That one keeps no bitmap UUID for the other, so connecting now
+ * would take a full resync.
+ */
+static noinline_for_stack bool
+drbd_new_uuid_in_transit(struct drbd_peer_device *pd)
+{
+	struct drbd_uuid_env env;
+
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	drbd_volume_uuid_env(pd->dev, &env);
+	return (pd->hs.d.rule == DRBD_RULE_HISTORY_SELF ||
+		pd->hs.d.rule == DRBD_RULE_HISTORY_PEER) &&
+	       env.disk == DRBD_D_UP_TO_DATE && pd->state.disk == env.disk &&
+	       !(pd->uuids.flags & DRBD_UUID_FLAG_STABLE) &&
+	       pd->uuids.node_mask & drbd_uuid_authoritative(&env) &&
+	       READ_ONCE(pd->conn->handshakes) <= IN_TRANSIT_ATTEMPTS;
+}
+
 /* Connected peers still have the abandoned generation, and must compare. */
 static void drbd_handshake_reverted(struct drbd_peer_device *pd)
 {
@@ -814,6 +837,8 @@ static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 	if (pd->hs_uuids)
 		pd->hs = r;
 	spin_unlock_irq(&res->st.lock);
+	if (r.outcome == DRBD_OUTCOME_CONNECT && drbd_new_uuid_in_transit(pd))
+		pd->hs.outcome = DRBD_OUTCOME_RETRY;
 	pd->hs_outdate = drbd_outdated_by_peer(pd);
 	if (r.outdate)
 		drbd_outdate_disk(pd->dev, "peer-uuids");
@@ -1016,6 +1041,15 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 	if (last_disk == DRBD_D_INCONSISTENT && disk == last_disk &&
 	    sp->old.disk == DRBD_D_UP_TO_DATE)
 		sp->old.replication_early = true;
+	/*
+	 * This one has crossed our promotion. The peer may have finished its
+	 * resync since, without a flush round; see set_replication().
+	 */
+	if (st->s.old.role == DRBD_ROLE_PRIMARY &&
+	    state->peer == DRBD_ROLE_SECONDARY && disk == DRBD_D_INCONSISTENT) {
+		sp->old.replication_early = true;
+		sp->new.replication_early = true;
+	}
 	/* The resync after Behind does not preserve write order. */
 	if (leaves_behind && st->s.dev[d].new.disk > DRBD_D_INCONSISTENT)
 		st->s.dev[d].new.disk = DRBD_D_INCONSISTENT;
@@ -1124,7 +1158,8 @@ int drbd_got_state(struct drbd_peer_device *pd,
 	spin_unlock_irq(&st->lock);
 	if (cstate < DRBD_C_CONNECTING)
 		return 0;
-	if (state->disk > DRBD_D_DISKLESS && !bitmap) {
+	/* The option can change before we have the reports of the detach. */
+	if (state->disk > DRBD_D_FAILED && !bitmap) {
 		drbd_err(pd, "has a disk, but is configured as diskless\n");
 		return -ECONNREFUSED;
 	}

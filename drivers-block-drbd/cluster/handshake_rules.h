@@ -117,6 +117,7 @@ void drbd_uuid_rewind_to_sent(struct drbd_got_stable_queue *qs,
 struct drbd_uuid_recv_ctx {
 	bool due;			/* a UUID rotation is pending */
 	bool two_primaries;
+	bool had_two_primaries;	/* as in &struct drbd_cluster */
 	bool twopc;			/* a two-phase commit is in progress */
 	bool stable_source;		/* see drbd_sync_stable_source() */
 	bool reconcile;			/* a reconciliation is under way */

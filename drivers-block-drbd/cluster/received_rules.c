@@ -313,6 +313,25 @@ static unsigned int uuids_received_requests(const struct drbd_uuids *ids,
 	return todo;
 }
 
+/*
+ * Has @peer followed one of two Primaries into a generation without us? If that
+ * one is demoted or lost at once, no transaction outdates our disk. Nor are the
+ * UUIDs compared, as the other Primary keeps us from becoming stable.
+ */
+static bool left_behind_by_primary(const struct drbd_uuids *ids,
+				   const struct drbd_uuid_env *env,
+				   const struct drbd_uuid_peer *peer)
+{
+	const struct drbd_peer_uuids *view = peer->uuids;
+
+	return env->role == DRBD_ROLE_SECONDARY &&
+	       env->disk == DRBD_D_UP_TO_DATE && drbd_uuid_authoritative(env) &&
+	       peer->disk == DRBD_D_UP_TO_DATE &&
+	       !(view->flags & DRBD_UUID_FLAG_NEW_DATAGEN) &&
+	       drbd_uuid_equal(view->bitmap[ids->self], ids->current_uuid) &&
+	       drbd_uuid_is_behind(ids, view->current_uuid);
+}
+
 /* Returns the DRBD_RECV_* actions; call after drbd_uuid_store(). */
 unsigned int drbd_uuid_received(const struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, int from,
@@ -333,6 +352,8 @@ unsigned int drbd_uuid_received(const struct drbd_uuids *ids,
 	if (ctx->two_primaries && view->flags & DRBD_UUID_FLAG_NEW_DATAGEN &&
 	    uuid_rotation_forks(ids, env, from, ctx->last))
 		return DRBD_RECV_FORK;
+	if (ctx->had_two_primaries && left_behind_by_primary(ids, env, peer))
+		todo |= DRBD_RECV_OUTDATE;
 	if (env_has_disk(env))
 		todo |= uuids_received_with_disk(ids, peer);
 	else

@@ -90,7 +90,8 @@ static void drbd_grow_start_resync(struct drbd_peer_device *pd, bool target)
 	/* A source may give up waiting for its target, and then has to join. */
 	pd->grown = !target && !drbd_repl_is_target(pd->last_conn) &&
 		    !drbd_conn_is_84(pd->conn);
-	if (!target || drbd_resync_check_grow_source(pd))
+	if (!target || drbd_resync_uuid_is_late(pd) ||
+	    drbd_resync_check_grow_source(pd))
 		drbd_resync_start_direct(pd, target, 0);
 }
 
@@ -460,8 +461,8 @@ static int drbd_sizes_evaluate(struct drbd_peer_device *pd,
 	 * have agreed to it too. They may still be echoing each other's old
 	 * d_size.
 	 */
-	if (dev->resize_in_doubt && x->offer.has_data &&
-	    x->here.smallest_attached)
+	if (dev->resize_in_doubt && x->here.smallest_attached &&
+	    (x->offer.has_data || x->offer.diskless))
 		x->here.smallest_attached =
 			max(x->here.smallest_attached, x->offer.c_size);
 	if (x->offer.diskless && sp && sp->bitmap)

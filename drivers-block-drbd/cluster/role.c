@@ -783,6 +783,32 @@ static bool drbd_conn_in_handshake(struct drbd_connection *conn)
 }
 
 /*
+ * A peer that fences us has closed its connection, but our end may still be
+ * open. A connect or a resync that finishes there would make the disk UpToDate
+ * after "outdate". So restart all handshakes, and then ping the other peers.
+ * Returns false if interrupted by a signal.
+ */
+bool drbd_close_half_open(struct drbd_resource *res)
+{
+	struct drbd_connection *conn;
+	bool fencing = false, restart;
+
+	if (READ_ONCE(res->st.s.old.role) == DRBD_ROLE_PRIMARY)
+		return true;
+	drbd_for_each_connection(res, conn) {
+		if (READ_ONCE(conn->conf.fencing_policy) == DRBD_FENCING_DONT_CARE)
+			continue;
+		fencing = true;
+		spin_lock_irq(&res->st.lock);
+		restart = drbd_conn_in_handshake(conn);
+		spin_unlock_irq(&res->st.lock);
+		if (restart)
+			drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+	}
+	return !fencing || drbd_ping_peers(res);
+}
+
+/*
  * Resume I/O that was suspended for fencing the peer. With @anyway, do so even
  * if the peer is neither fenced nor reconnected.
  */

@@ -287,15 +287,7 @@ static enum drbd_rv twopc_final_check(struct drbd_twopc *tp,
 
 	if (twopc_resync_from_weak(tp))
 		return DRBD_SS_NO_UP_TO_DATE_DISK;
-	/*
-	 * The votes may have counted on a disk that has failed since. Ask
-	 * again, or the COMMIT could outdate the last good one. Nor commit if
-	 * the target was lost since its vote: with the connection already gone,
-	 * the caller would not apply a disk=Outdated that the request has.
-	 */
-	if (drbd_twopc_is_disconnect(&tp->msg) &&
-	    (env->good_disks < tp->good_disks ||
-	     !(env->connected & drbd_node_mask(tp->msg.target))))
+	if (drbd_twopc_votes_are_stale(tp, env))
 		return DRBD_SS_CONCURRENT_ST_CHG;
 	if (connect || drbd_twopc_role_value(&tp->msg) == DRBD_ROLE_PRIMARY)
 		rv = drbd_twopc_check_primaries(&p);

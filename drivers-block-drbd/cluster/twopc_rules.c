@@ -115,6 +115,34 @@ enum drbd_rv drbd_twopc_check_primaries(const struct drbd_twopc_primaries *p)
 	return DRBD_SS_SUCCESS;
 }
 
+/* With the default backoff, these attempts take a few seconds. */
+#define LAST_DISK_ATTEMPTS	4
+
+/* All nodes have agreed. Must the initiator ask them again? */
+bool drbd_twopc_votes_are_stale(const struct drbd_twopc *tp,
+				const struct drbd_twopc_env *env)
+{
+	u64 known = env->connected | (env->diskless & ~env->diskful) |
+		    drbd_node_mask(tp->me);
+
+	/*
+	 * A Primary that expects to keep its data names the weak nodes. If we
+	 * know all the others, one of us has yet to get a P_STATE.
+	 */
+	if (env->takes_last_disk && !(~tp->reply.weak_nodes & ~known) &&
+	    tp->attempt < LAST_DISK_ATTEMPTS)
+		return true;
+	/*
+	 * The votes may have counted on a disk that has failed since. Ask
+	 * again, or the COMMIT could outdate the last good one. Nor commit if
+	 * the target was lost since its vote: with the connection already gone,
+	 * the caller would not apply a disk=Outdated that the request has.
+	 */
+	return drbd_twopc_is_disconnect(&tp->msg) &&
+	       (env->good_disks < tp->good_disks ||
+		!(env->connected & drbd_node_mask(tp->msg.target)));
+}
+
 /*
  * Exclusive upper bound for the random delay after failed @attempt (from 1).
  * @retry_timeout is in 0.1 s; @connections counts Connecting and Connected.

@@ -165,6 +165,7 @@ struct drbd_twopc_env {
 	bool peer_quorate;		/* some neighbor, on all volumes */
 	bool known_volume;		/* the volume of a PREPARE exists */
 	bool no_volumes;		/* a connect has no handshake packets */
+	bool takes_last_disk;		/* our request does, from a Primary */
 	/* UpToDate disks of this node and its neighbors, over all volumes */
 	unsigned int good_disks;
 	unsigned int twopc_timeout;
@@ -200,6 +201,8 @@ void drbd_twopc_init(struct drbd_twopc *tp, int me);
 struct drbd_twopc_id drbd_twopc_active(const struct drbd_twopc *tp);
 bool drbd_twopc_is_resize(const struct drbd_twopc *tp, int initiator, u32 tid);
 bool drbd_twopc_connects(const struct drbd_twopc *tp, int peer);
+bool drbd_twopc_votes_are_stale(const struct drbd_twopc *tp,
+				const struct drbd_twopc_env *env);
 
 void drbd_twopc_start(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 		      struct drbd_twopc_request *req, enum drbd_rv rv, u32 tid,

@@ -53,6 +53,25 @@ static bool drbd_twopc_has_data(struct drbd_resource *res, unsigned int d)
 		!drbd_device_behind_diskless_peer(dev, false));
 }
 
+/*
+ * Would our own transaction take the only good disk that we know of away from
+ * the @primaries among our peers? They may agree, as they learn with a delay
+ * that another disk has become a sync target. Or they know before us that its
+ * resync has ended, but our P_OUT_OF_SYNC for their last writes would undo that.
+ */
+static bool drbd_twopc_takes_last_disk(struct drbd_resource *res, u64 primaries)
+{
+	const struct drbd_twopc_msg *msg = &res->cluster.tp.msg;
+
+	if (res->cluster.tp.state != DRBD_TWOPC_PREPARING)
+		return false;
+	if (drbd_twopc_is_disconnect(msg))
+		primaries &= drbd_node_mask(msg->target);
+	else if (FIELD_GET(DRBD_STATE_DISK, msg->value) != DRBD_D_DETACHING)
+		return false;
+	return primaries && drbd_has_only_good_disk(res, msg->volume);
+}
+
 void drbd_twopc_fill_env(struct drbd_resource *res, struct drbd_twopc_env *env)
 {
 	const struct drbd_state_vector *s = &res->st.s;
@@ -122,6 +141,8 @@ void drbd_twopc_fill_env(struct drbd_resource *res, struct drbd_twopc_env *env)
 		}
 		env->peer_quorate |= quorate;
 	}
+	env->takes_last_disk =
+		drbd_twopc_takes_last_disk(res, env->primary_peers);
 }
 
 /* Translate a peer's request into our new state. */

@@ -688,6 +688,7 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 		  !(drbd_absent_disks(dev, DRBD_D_NEGOTIATING) &
 		    drbd_uuid_authoritative(&env));
 	ctx.two_primaries = pd->conn->conf.two_primaries;
+	ctx.had_two_primaries = dev->res->cluster.had_two_primaries;
 	ctx.twopc = dev->res->cluster.tp.state != DRBD_TWOPC_IDLE;
 	ctx.stable_source =
 		drbd_sync_stable_source(&env, dev->res->node_id, node,
@@ -1271,7 +1272,7 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
 	if (todo & DRBD_RECV_FORK)
 		return -EAGAIN;
 	if (flush)
-		drbd_flush_send(dev->res);
+		drbd_flush_send(dev);
 	if (todo & DRBD_RECV_ABORT_WEAK)
 		drbd_abort_weak_resyncs(dev, uuids->node_mask);
 	if (todo & DRBD_RECV_UNSTABLE)
@@ -1283,6 +1284,8 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
 	if (todo & DRBD_RECV_NEW_CURRENT)
 		drbd_adopt_new_current_uuid(pd, uuids->current_uuid,
 					    uuids->node_mask, 0);
+	if (todo & DRBD_RECV_OUTDATE)
+		drbd_outdate_disk(dev, "peer-uuids");
 	if (todo & DRBD_RECV_DETECT)
 		drbd_detect_finished_resyncs(pd);
 	tell = pd->conn->conf.two_primaries ? drbd_break_uuid_tie(pd) : 0;

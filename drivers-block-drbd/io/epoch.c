@@ -554,6 +554,20 @@ int drbd_send_neg_ack(struct drbd_peer_device *pd, u32 number, u64 sector,
 				0);
 }
 
+/* Does the peer need P_OUT_OF_SYNC for what changes on our disk? */
+bool drbd_peer_is_sync_target(struct drbd_peer_device *pd)
+{
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	/*
+	 * The target of a grown area starts first, and gets no bitmap. The
+	 * Primary may stop replicating to it before we have its P_STATE.
+	 */
+	if (pd->resync.start_direct && !pd->resync.start_target)
+		return true;
+	return drbd_resync_peer_is_target(drbd_pd_repl(pd), pd->last_conn);
+}
+
 /* The resyncs of a device, as far as they affect a peer ack */
 struct drbd_resync_peers {
 	u64 targets;		/* mask of the nodes that resync from us */
@@ -586,7 +600,7 @@ static struct drbd_resync_peers drbd_resync_peers_of(struct drbd_device *dev,
 		int index = dev->uuids.slots[node].bitmap_index;
 		u32 slot = drbd_bm_slot_mask(index);
 
-		if (pd && drbd_resync_peer_is_target(repl, pd->last_conn))
+		if (pd && drbd_peer_is_sync_target(pd))
 			peers.targets |= drbd_node_mask(node);
 		else if (two_primaries)
 			peers.kept_slots |= slot;
@@ -702,8 +716,7 @@ bool drbd_defer_uuids(struct drbd_peer_device *pd, bool got_stable)
 
 	guard(spinlock_irq)(&st->lock);
 	d = drbd_states_dev(st, pd->dev->volume);
-	if (!r->oos_queued ||
-	    !drbd_resync_peer_is_target(drbd_pd_repl(pd), pd->last_conn) ||
+	if (!r->oos_queued || !drbd_peer_is_sync_target(pd) ||
 	    !drbd_state_device_stable(&st->s, d, DRBD_OLD))
 		return false;
 	r->uuids_due = true;
@@ -973,6 +986,7 @@ void drbd_peer_writes_forget(struct drbd_device *dev)
  */
 void drbd_peer_writes_set_oos(struct drbd_resource *res, int node, int volume)
 {
+	const struct drbd_state_pd *sp = drbd_states_pd(&res->st, node, volume);
 	struct drbd_connection *conn = xa_load(&res->connections, node);
 	struct drbd_peer_req *req;
 	struct drbd_plan_cache cache = {};
@@ -982,9 +996,13 @@ void drbd_peer_writes_set_oos(struct drbd_resource *res, int node, int volume)
 	if (!conn)
 		return;
 	list_for_each_entry(req, &conn->in.order, order) {
-		if (req->pd->dev->volume == volume &&
-		    req->stage != DRBD_PEER_REQ_HELD)
-			drbd_peer_req_update_bitmap(req, false, 0, &cache);
+		if (req->pd->dev->volume != volume ||
+		    req->stage == DRBD_PEER_REQ_HELD)
+			continue;
+		/* @node may attach another disk than the one it wrote to. */
+		if (sp->old.disk == DRBD_D_NEGOTIATING)
+			req->flags |= DRBD_PEER_REQ_MARK_OUT_OF_SYNC;
+		drbd_peer_req_update_bitmap(req, false, 0, &cache);
 	}
 }
 

@@ -435,6 +435,7 @@ int drbd_send_neg_ack(struct drbd_peer_device *pd, u32 number, u64 sector,
 int drbd_out_of_sync_pool_init(void);
 void drbd_out_of_sync_pool_exit(void);
 struct drbd_out_of_sync_job *drbd_out_of_sync_alloc(gfp_t gfp);
+bool drbd_peer_is_sync_target(struct drbd_peer_device *pd);
 void drbd_out_of_sync_queue(struct drbd_out_of_sync_job *oos,
 			    struct drbd_peer_device *pd, u64 sector, u32 bytes);
 void drbd_out_of_sync_tell(struct drbd_device *dev, int node, u64 sector,

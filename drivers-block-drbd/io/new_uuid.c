@@ -253,10 +253,18 @@ u64 drbd_write_uuid(struct drbd_device *dev, int writer)
  */
 void drbd_new_uuid_used(struct drbd_device *dev, u64 uuid, u64 acked)
 {
+	int node;
+
 	lockdep_assert_held(&dev->res->st.lock);
 
 	if (!drbd_uuid_confirm(&dev->uuids, uuid, acked))
 		return;
+	for (node = 0; node < DRBD_NODES; node++) {
+		struct drbd_peer_device *pd = drbd_device_peer(dev, node);
+
+		if (pd && acked & drbd_node_mask(node))
+			pd->acked_uuid = uuid;
+	}
 	dev->md_dirty = true;
 	queue_work(drbd_wait_wq, &dev->confirm_work);
 }
@@ -321,7 +329,7 @@ u64 drbd_absent_disks(struct drbd_device *dev, enum drbd_disk least)
 void drbd_expose_later_uuid(struct drbd_device *dev)
 {
 	const struct drbd_exposed_uuid *exposed = &dev->exposed;
-	u64 uuid = 0, others, left = ~0ULL;
+	u64 uuid = 0, others, left = ~0ULL, targets = 0;
 	struct drbd_uuid_env env;
 	int node, n;
 
@@ -333,8 +341,12 @@ void drbd_expose_later_uuid(struct drbd_device *dev)
 		const struct drbd_uuid_peer *peer = &env.peer[node];
 		const struct drbd_peer_uuids *view = peer->uuids;
 
-		if (!drbd_uuid_connected(peer) ||
-		    peer->disk != DRBD_D_UP_TO_DATE)
+		if (!drbd_uuid_connected(peer))
+			continue;
+		/* It only gets a UUID by a resync, together with our writes. */
+		if (peer->disk == DRBD_D_INCONSISTENT)
+			targets |= drbd_node_mask(node);
+		if (peer->disk != DRBD_D_UP_TO_DATE)
 			continue;
 		if (!view || !drbd_peer_has_uuid(view, dev->uuids.exposed) ||
 		    (uuid && !drbd_uuid_equal(view->current_uuid, uuid)))
@@ -349,7 +361,7 @@ void drbd_expose_later_uuid(struct drbd_device *dev)
 	if (drbd_uuid_unset(uuid) ||
 	    drbd_uuid_equal(uuid, dev->uuids.current_uuid))
 		return;
-	others = drbd_absent_disks(dev, DRBD_D_UP_TO_DATE);
+	others = drbd_absent_disks(dev, DRBD_D_UP_TO_DATE) & ~targets;
 	if (drbd_uuid_equal(uuid, exposed->followed))
 		left = exposed->followed_weak;
 	if (drbd_uuid_equal(uuid, exposed->newest) || !(others & ~left))

@@ -1032,6 +1032,24 @@ static u32 drbd_slots_left_behind(struct drbd_peer_device *pd)
 	return mask;
 }
 
+/*
+ * May our sync sources fail to report a write of @pd that we have missed? One
+ * that was chosen without a bitmap exchange does until it learns of the resync.
+ */
+static bool drbd_sources_may_omit(struct drbd_peer_device *pd)
+{
+	int node;
+
+	for (node = 0; node < DRBD_NODES; node++) {
+		struct drbd_peer_device *source = drbd_device_peer(pd->dev, node);
+
+		if (source && drbd_repl_is_target(drbd_pd_repl(source)) &&
+		    source->last_conn == DRBD_R_ESTABLISHED)
+			return pd->state.role == DRBD_ROLE_PRIMARY;
+	}
+	return drbd_primary_cannot_flush(pd);
+}
+
 /* Handle P_OUT_OF_SYNC, once all earlier writes have completed. */
 int drbd_got_out_of_sync(struct drbd_connection *conn,
 			 struct drbd_peer_device *pd, struct drbd_packet *p)
@@ -1065,7 +1083,7 @@ int drbd_got_out_of_sync(struct drbd_connection *conn,
 				   slots & drbd_slots_left_behind(pd), 0,
 				   w->sector, w->blksize);
 	} else if (sp && sp->old.repl == DRBD_R_ESTABLISHED &&
-		   drbd_primary_cannot_flush(pd) &&
+		   drbd_sources_may_omit(pd) &&
 		   (!good || conn->res->st.s.old.role == DRBD_ROLE_SECONDARY)) {
 		/* Have a resync from any node that got the write bring it. */
 		drbd_oos_update(pd->dev,

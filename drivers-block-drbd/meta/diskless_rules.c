@@ -121,6 +121,15 @@ bool drbd_diskless_must_rotate(const struct drbd_uuids *ids,
 		    !peer->no_bitmap && drbd_uuid_connected(peer) &&
 		    peer->disk < DRBD_D_NEGOTIATING && exposed->followed)
 			return true;
+		/*
+		 * It gets no writes, but our last UUID was meant for it. If its
+		 * resync ended before that arrived, it is UpToDate and has it.
+		 */
+		if (newest && exposed->newest_nodes & drbd_node_mask(n) &&
+		    drbd_uuid_connected(peer) &&
+		    (peer->disk == DRBD_D_OUTDATED ||
+		     peer->disk == DRBD_D_CONSISTENT))
+			return true;
 		if (drbd_uuid_connected(peer) && peer->proto >= 110 &&
 		    peer->uuids && peer->disk == DRBD_D_UP_TO_DATE &&
 		    (own ||

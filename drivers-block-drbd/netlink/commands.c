@@ -805,6 +805,8 @@ static int drbd_outdate_change(struct drbd_cmd *cmd)
 	CLASS(drbd_admin, admin)(cmd, res);
 	if (admin.err)
 		return admin.err;
+	if (!drbd_close_half_open(res))
+		return DRBD_ERR_INTR;
 	drbd_change_begin(&chg, &res->st, 0);
 	chg.cause = "outdate";
 	chg.verbose = true;

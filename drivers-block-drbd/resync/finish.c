@@ -636,7 +636,7 @@ bool drbd_resync_peer_reports_end(struct drbd_peer_device *pd, u8 before,
 	struct drbd_states *st = &pd->dev->res->st;
 	enum drbd_target_report event = DRBD_REPORT_NONE;
 	const struct drbd_resync *r = &pd->resync;
-	const struct drbd_state_pd *sp;
+	struct drbd_state_pd *sp;
 
 	*err = 0;
 	if (drbd_verify_peer_ended(pd, before, state))
@@ -664,6 +664,8 @@ bool drbd_resync_peer_reports_end(struct drbd_peer_device *pd, u8 before,
 	if (event == DRBD_REPORT_FINISH_LATER ||
 	    event == DRBD_REPORT_SKIP_START)
 		pd->resync.end_seen = true;
+	if (event == DRBD_REPORT_FINISH || event == DRBD_REPORT_FINISH_LATER)
+		sp->finished = true;
 	if (r->start_direct)
 		drbd_resync_kick(pd, 0);
 	spin_unlock_irq(&st->lock);
@@ -685,6 +687,8 @@ bool drbd_resync_peer_reports_end(struct drbd_peer_device *pd, u8 before,
  * The packets cover the whole resource. Each volume waits separately, though,
  * as a peer that no longer matters for one may still be the source of another.
  */
+
+#define FLUSH_UNSENT	U64_MAX
 
 /* Mask of the peers to which Primary @e->node_id sends no P_FLUSH_FORWARD */
 static u64 drbd_flush_unreachable_peers(struct drbd_device *dev,
@@ -720,8 +724,7 @@ void drbd_flush_effect(struct drbd_resource *res, const struct drbd_effect *e)
 
 	switch (e->kind) {
 	case DRBD_DO_FLUSH_ROUND:
-		/* An answer to this round also covers earlier ones. */
-		dev->flush.sequence = ++res->flush_sequence;
+		dev->flush.sequence = FLUSH_UNSENT;
 		break;
 	case DRBD_DO_EXPECT_FLUSH:
 		dev->flush.pending[e->node_id] |=
@@ -763,9 +766,10 @@ bool drbd_flush_peer_reached(struct drbd_peer_device *pd,
 		pd->dev->flush.pending[n] |= node;
 		again = true;
 	}
-	if (again)
-		pd->dev->flush.sequence = ++res->flush_sequence;
-	return again;
+	if (!again || pd->dev->flush.sequence == FLUSH_UNSENT)
+		return false;
+	pd->dev->flush.sequence = FLUSH_UNSENT;
+	return true;
 }
 
 /*
@@ -801,14 +805,21 @@ static bool drbd_flush_awaited(struct drbd_resource *res, int primary)
 	return false;
 }
 
-/* Send P_FLUSH_REQUESTS for a new round. */
-void drbd_flush_send(struct drbd_resource *res)
+/*
+ * Send P_FLUSH_REQUESTS for a new round of @dev. An answer also covers the
+ * rounds with lower numbers. So a round only gets its number now, or the packet
+ * for another volume could cover it ahead of its P_ENABLE_REPLICATION.
+ */
+void drbd_flush_send(struct drbd_device *dev)
 {
+	struct drbd_resource *res = dev->res;
 	struct drbd_connection *conn;
 	union drbd_wire_body body = {};
 	bool ask;
 	int c;
 
+	scoped_guard(spinlock_irq, &res->st.lock)
+		dev->flush.sequence = ++res->flush_sequence;
 	drbd_for_each_connection(res, conn) {
 		spin_lock_irq(&res->st.lock);
 		c = drbd_states_conn(&res->st, conn->node_id);
@@ -1221,15 +1232,6 @@ static void drbd_queue_out_of_sync(struct drbd_peer_device *pd, u64 sector,
 	drbd_out_of_sync_queue(oos, pd, sector, bytes);
 }
 
-static bool drbd_peer_is_sync_target(struct drbd_peer_device *pd)
-{
-	struct drbd_state_pd *sp;
-
-	guard(spinlock_irq)(&pd->dev->res->st.lock);
-	sp = drbd_pd_state(pd);
-	return sp && drbd_resync_peer_is_target(sp->old.repl, pd->last_conn);
-}
-
 /*
  * A resync from @from changed this range: send P_OUT_OF_SYNC to the peers that
  * resync from us. May sleep.
@@ -1239,6 +1241,7 @@ void drbd_resync_forward_out_of_sync(struct drbd_peer_device *from, u64 sector,
 {
 	struct drbd_connection *conn;
 	struct drbd_peer_device *pd;
+	bool target;
 
 	drbd_for_each_connection(from->dev->res, conn) {
 		if (conn == from->conn)
@@ -1246,7 +1249,10 @@ void drbd_resync_forward_out_of_sync(struct drbd_peer_device *from, u64 sector,
 		pd = drbd_peer_device_find(conn, from->dev->volume);
 		if (!pd)
 			continue;
-		if (drbd_peer_is_sync_target(pd))
+		spin_lock_irq(&conn->res->st.lock);
+		target = drbd_peer_is_sync_target(pd);
+		spin_unlock_irq(&conn->res->st.lock);
+		if (target)
 			drbd_queue_out_of_sync(pd, sector, bytes);
 		drbd_peer_device_put(pd);
 	}

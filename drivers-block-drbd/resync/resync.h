@@ -80,6 +80,7 @@ void drbd_resync_stop_being_source(struct drbd_peer_device *pd);
 void drbd_resync_helper_work(struct work_struct *work);
 void drbd_resync_begin(struct drbd_peer_device *pd);
 void drbd_resync_start_target(struct drbd_peer_device *pd);
+bool drbd_resync_uuid_is_late(struct drbd_peer_device *pd);
 bool drbd_resync_check_grow_source(struct drbd_peer_device *pd);
 void drbd_resync_start_direct(struct drbd_peer_device *pd, bool target,
 			      unsigned int ms);
@@ -103,7 +104,7 @@ bool drbd_flush_peer_reached(struct drbd_peer_device *pd,
 			     const struct drbd_uuid_env *env,
 			     unsigned long primaries);
 void drbd_flush_source_lost_primary(struct drbd_peer_device *pd, int primary);
-void drbd_flush_send(struct drbd_resource *res);
+void drbd_flush_send(struct drbd_device *dev);
 int drbd_got_flush_packet(struct drbd_connection *conn,
 			  struct drbd_peer_device *pd, struct drbd_packet *p);
 void drbd_flush_down(struct drbd_connection *conn);
@@ -241,7 +242,7 @@ struct drbd_wire_block drbd_rs_wire_block(const struct drbd_rs *rs);
 void drbd_rs_want_dagtag(struct drbd_rs *rs, const struct drbd_wire_block *b);
 void drbd_rs_disk_error(struct drbd_device *dev);
 u64 drbd_rs_writers(struct drbd_rs *rs);
-bool drbd_rs_take_dagtag(struct drbd_rs *rs);
+void drbd_rs_take_dagtag(struct drbd_rs *rs);
 bool drbd_rs_dagtag_waits(const struct drbd_rs *rs);
 
 /* target.c */

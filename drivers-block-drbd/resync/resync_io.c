@@ -531,22 +531,44 @@ void drbd_rs_disk_error(struct drbd_device *dev)
 		drbd_fail_disk(dev);
 }
 
+/* Mask of the connected Primaries that have written */
+static u64 drbd_writing_primaries(struct drbd_resource *res)
+{
+	const struct drbd_state_vector *s = &res->st.s;
+	unsigned int c;
+	u64 nodes = 0;
+
+	for (c = 0; c < s->nconn; c++) {
+		const struct drbd_state_conn *sc = &s->conn[c];
+		struct drbd_connection *conn =
+			xa_load(&res->connections, sc->node_id);
+
+		if (conn && sc->old.cstate == DRBD_C_CONNECTED &&
+		    sc->old.peer_role == DRBD_ROLE_PRIMARY &&
+		    conn->in.dagtag.fresh && conn->in.dagtag.last)
+			nodes |= drbd_node_mask(sc->node_id);
+	}
+	return nodes;
+}
+
 /*
- * On a Primary: the nodes with recent writes in the range of @rs that the peer
- * may not have yet. Returns 0 unless a third node is among them.
+ * On a Primary, or with two Primaries besides the peer: the nodes with recent
+ * writes in the range of @rs that the peer may not have yet. Returns 0 unless a
+ * third node is among them.
  */
 u64 drbd_rs_writers(struct drbd_rs *rs)
 {
+	u64 peer = drbd_node_mask(rs->pd->conn->node_id);
 	struct drbd_device *dev = rs->pd->dev;
 	struct drbd_interval *iv = NULL;
 	u64 nodes;
 
 	lockdep_assert_held(&dev->res->st.lock);
 
-	if (dev->res->st.s.old.role != DRBD_ROLE_PRIMARY)
+	if (dev->res->st.s.old.role != DRBD_ROLE_PRIMARY &&
+	    hweight64(drbd_writing_primaries(dev->res) & ~peer) <= 1)
 		return 0;
-	nodes = drbd_peer_writes_in_range(dev, rs->iv.first, rs->bytes) &
-		~drbd_node_mask(rs->pd->conn->node_id);
+	nodes = drbd_peer_writes_in_range(dev, rs->iv.first, rs->bytes) & ~peer;
 	while (nodes &&
 	       (iv = drbd_interval_next(dev, rs->iv.first, rs->bytes, iv))) {
 		if (iv->st.kind == DRBD_INTERVAL_LOCAL_WRITE)
@@ -558,54 +580,35 @@ u64 drbd_rs_writers(struct drbd_rs *rs)
 /*
  * Determine the dagtag that the peer must have reached before it answers @rs.
  * Call after inserting the interval, so that later writes conflict with it.
- * Returns false if two Primaries other than the peer have written, as a request
- * can only name one.
  */
-bool drbd_rs_take_dagtag(struct drbd_rs *rs)
+void drbd_rs_take_dagtag(struct drbd_rs *rs)
 {
 	struct drbd_resource *res = rs->pd->dev->res;
 	const struct drbd_state_vector *s = &res->st.s;
 	int device = drbd_states_dev(&res->st, rs->pd->dev->volume);
 	int source = drbd_states_conn(&res->st, rs->pd->conn->node_id);
 	u64 others = drbd_rs_writers(rs) & ~drbd_node_mask(res->node_id);
-	unsigned int c;
+	struct drbd_connection *conn;
 
 	lockdep_assert_held(&res->st.lock);
 
 	rs->dagtag = 0;
-	if (others) {
-		struct drbd_connection *conn =
-			xa_load(&res->connections, __ffs64(others));
-
-		rs->dagtag_node = conn->node_id;
-		rs->dagtag = conn->in.dagtag.last;
-		return true;
-	}
-	if (s->old.role == DRBD_ROLE_PRIMARY) {
+	if (!others && s->old.role == DRBD_ROLE_PRIMARY) {
 		rs->dagtag_node = res->node_id;
 		if (device >= 0 && source >= 0 &&
 		    drbd_state_source_follows(s, device, source, DRBD_OLD))
 			rs->dagtag = drbd_dagtag_to_flush(&res->dagtag);
-		return true;
+		return;
 	}
-	for (c = 0; c < s->nconn; c++) {
-		const struct drbd_state_conn *sc = &s->conn[c];
-		struct drbd_connection *conn =
-			xa_load(&res->connections, sc->node_id);
-
-		if (!conn || sc->old.cstate != DRBD_C_CONNECTED ||
-		    sc->old.peer_role != DRBD_ROLE_PRIMARY ||
-		    !conn->in.dagtag.fresh || !conn->in.dagtag.last)
-			continue;
-		/* The peer need not wait for its own writes. */
-		if (rs->dagtag && c == source)
-			continue;
-		if (rs->dagtag && rs->dagtag_node != rs->pd->conn->node_id)
-			return false;
-		rs->dagtag_node = sc->node_id;
-		rs->dagtag = conn->in.dagtag.last;
-	}
-	return true;
+	others = others ?: drbd_writing_primaries(res);
+	/* The peer need not wait for its own writes. */
+	if (hweight64(others) > 1)
+		others &= ~drbd_node_mask(rs->pd->conn->node_id);
+	if (!others)
+		return;
+	conn = xa_load(&res->connections, __ffs64(others));
+	rs->dagtag_node = conn->node_id;
+	rs->dagtag = conn->in.dagtag.last;
 }
 
 /*

@@ -594,6 +594,27 @@ static bool drbd_resync_start_obsolete(struct drbd_peer_device *pd)
 	       (!r->start_target && repl == DRBD_R_ESTABLISHED && r->end_seen);
 }
 
+#define LATE_UUID_TIMEOUT	(2 * HZ)
+
+/*
+ * Is one of the two disks merely late in adopting, or reporting, the new UUID of
+ * a Primary? The other one has no bitmap UUID for it then.
+ */
+bool drbd_resync_uuid_is_late(struct drbd_peer_device *pd)
+{
+	const struct drbd_uuids *ids = &pd->dev->uuids;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	if (drbd_conn_is_84(pd->conn) ||
+	    drbd_req_disk(pd->dev) != DRBD_D_UP_TO_DATE ||
+	    drbd_pd_state(pd)->old.disk != DRBD_D_UP_TO_DATE ||
+	    drbd_uuid_equal(ids->current_uuid, pd->uuids.current_uuid))
+		return false;
+	return !ids->slots[pd->conn->node_id].uuid &&
+	       !drbd_uuid_is_valid(pd->uuids.bitmap[ids->self]);
+}
+
 /*
  * The resync after a resize only copies the new area, but the target takes over
  * the source's disk state and UUIDs. So they have to be equal already. If not,
@@ -657,6 +678,16 @@ static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 		drbd_sync_uuid_create(pd);
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "start-resync";
+	if (target && drbd_pd_repl(pd) == DRBD_R_ESTABLISHED && r->start_direct &&
+	    drbd_resync_uuid_is_late(pd) &&
+	    time_before(jiffies, r->start_due + LATE_UUID_TIMEOUT)) {
+		/* Another probe would move the deadline. */
+		r->recheck.served = true;
+		r->todo |= DRBD_RESYNC_START;
+		drbd_resync_kick(pd, START_BUSY_MS);
+		drbd_change_cancel(&chg);
+		return;
+	}
 	/* As source, we may have served the whole resync in the meantime. */
 	if (drbd_resync_start_obsolete(pd) ||
 	    (target && drbd_pd_repl(pd) == DRBD_R_ESTABLISHED &&

@@ -51,17 +51,17 @@ static void drbd_rs_send_request(struct drbd_connection *conn,
 	struct drbd_rs *rs = container_of(job, struct drbd_rs, job);
 	bool dagtags = conn->link.features & DRBD_FF_RESYNC_DAGTAG;
 	struct drbd_resource *res = conn->res;
-	bool known = true, go;
 	u8 digest_size = rs->digest_size;
 	u8 digest[DRBD_WIRE_MAX_DIGEST];
 	u32 number = DRBD_P_RS_DAGTAG_REQ;
 	union drbd_wire_body body = {};
 	int volume = rs->pd->dev->volume;
+	bool go;
 
 	spin_lock_irq(&res->st.lock);
 	go = !cancel && rs->r.state == DRBD_RS_SENT;
 	if (go && dagtags)
-		known = drbd_rs_take_dagtag(rs);
+		drbd_rs_take_dagtag(rs);
 	body.block = drbd_rs_wire_block(rs);
 	memcpy(digest, rs->digest, digest_size);
 	if (digest_size)
@@ -71,14 +71,10 @@ static void drbd_rs_send_request(struct drbd_connection *conn,
 	/* The reply may arrive before we return; don't use rs after this. */
 	drbd_rs_put(rs);
 	spin_unlock_irq(&res->st.lock);
-	if (!known) {
-		drbd_err(conn, "with two Primaries, one must be the sync source\n");
-		drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
-	} else if (go) {
+	if (go)
 		drbd_send_packet(conn,
 				 drbd_wire_number_for(&conn->link, number),
 				 volume, &body, digest, digest_size);
-	}
 }
 
 /* If our own block is unreadable, request it without a digest. */

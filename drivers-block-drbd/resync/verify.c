@@ -340,6 +340,8 @@ static void drbd_ov_watch(struct drbd_rs *rs)
 	struct drbd_interval *iv = NULL;
 
 	drbd_interval_insert_verify(dev, &rs->iv);
+	/* A packet can only name the dagtag of one node. */
+	rs->iv.marked |= hweight64(drbd_rs_writers(rs)) > 1;
 	if (rs->pd->conn->link.features & DRBD_FF_RESYNC_DAGTAG)
 		return;
 	while ((iv = drbd_interval_next(dev, rs->iv.first, rs->bytes, iv)))
@@ -396,21 +398,17 @@ static void drbd_ov_send_block(struct drbd_connection *conn,
 				      DRBD_P_OV_DAGTAG_REPLY);
 	union drbd_wire_body body = {};
 	int volume = rs->pd->dev->volume;
-	bool known = true, go;
+	bool go;
 
 	spin_lock_irq(&res->st.lock);
 	go = !cancel && !drbd_ov_request_ended(rs);
 	if (go && conn->link.features & DRBD_FF_RESYNC_DAGTAG)
-		known = drbd_rs_take_dagtag(rs);
+		drbd_rs_take_dagtag(rs);
 	body.block = drbd_rs_wire_block(rs);
 	spin_unlock_irq(&res->st.lock);
-	if (!known) {
-		drbd_err(conn, "two Primaries write during a verify\n");
-		drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
-	} else if (go) {
+	if (go)
 		drbd_send_packet(conn, nr, volume, &body, rs->digest,
 				 rs->compares ? 0 : rs->digest_size);
-	}
 	spin_lock_irq(&res->st.lock);
 	drbd_rs_put(rs);
 	spin_unlock_irq(&res->st.lock);

@@ -248,6 +248,9 @@ static void abort_resync(const struct rule_ctx *at)
 		if (pd->new.repl == DRBD_R_WF_BITMAP_S &&
 		    pd->new.disk == DRBD_D_UP_TO_DATE)
 			pd->new.disk = DRBD_D_OUTDATED;
+		/* The peer does not repeat that report. */
+		if (pd->finished && pd->new.disk > DRBD_D_FAILED)
+			pd->new.disk = DRBD_D_UP_TO_DATE;
 		if (drbd_state_outdated_by_resize(at->dev, pd))
 			at->dev->new.disk = DRBD_D_UP_TO_DATE;
 		pd->new.repl = at->conn->new.cstate == DRBD_C_CONNECTED ?
@@ -762,8 +765,10 @@ static void set_replication(const struct rule_ctx *at)
 	 * its P_TWOPC_YES may have overtaken its P_ENABLE_REPLICATION.
 	 */
 	if (connected && at->s->old.role != DRBD_ROLE_PRIMARY &&
-	    at->s->new.role == DRBD_ROLE_PRIMARY)
+	    at->s->new.role == DRBD_ROLE_PRIMARY) {
 		pd->new.replication = true;
+		pd->new.replication_early |= pd->new.repl == DRBD_R_WF_BITMAP_S;
+	}
 	if (drbd_repl_is_source(pd->new.repl) ||
 	    (pd->new.disk != DRBD_D_INCONSISTENT &&
 	     pd->new.repl != DRBD_R_WF_BITMAP_S))

@@ -529,6 +529,7 @@ struct drbd_connection {
  * @up_to_date_until: until then, in jiffies, the peer may take our disk for
  *   UpToDate, as a later P_STATE can be in transit; set under @state_mutex
  *   instead
+ * @acked_uuid: the last new current UUID under which the peer has acked a write
  * @target_until: until then, in jiffies, the P_STATE can be in transit that
  *   shows that a transaction has made the peer a sync target; 0 if none is due
  * @disk_failing: since its last P_STATE, the peer has sent P_CURRENT_UUID as a
@@ -599,6 +600,7 @@ struct drbd_peer_device {
 	enum drbd_disk told_disk;
 	enum drbd_disk sent_disk;
 	atomic64_t up_to_date_until;
+	u64 acked_uuid;
 	u64 target_until;
 	bool disk_failing;
 	bool told_primary;

@@ -371,8 +371,8 @@ static bool becomes_source(const struct drbd_state_pd *pd)
 /*
  * Must a resync as target first wait for a flush round? True if the device
  * becomes a sync target while all peers replicate to it, or is one when the
- * last peer starts replicating, a source becomes UpToDate or Primary, or a
- * Primary connects.
+ * last peer starts replicating, a source becomes UpToDate, or a Primary
+ * connects or is promoted.
  */
 bool drbd_state_starts_flush_round(const struct drbd_state_vector *s,
 				   unsigned int d)
@@ -391,13 +391,8 @@ bool drbd_state_starts_flush_round(const struct drbd_state_vector *s,
 		starts = starts || becomes_target(pd) ||
 			 sync_source_becomes_up_to_date(pd);
 		/* The Primary may already have written to the source. */
-		if (s->conn[c].old.peer_role == DRBD_ROLE_UNKNOWN &&
+		if (s->conn[c].old.peer_role != DRBD_ROLE_PRIMARY &&
 		    s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY)
-			primary_comes = true;
-		/* Its first writes may precede its change to SyncSource. */
-		if (s->conn[c].old.peer_role == DRBD_ROLE_SECONDARY &&
-		    s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY &&
-		    drbd_repl_is_target(pd->new.repl))
 			primary_comes = true;
 	}
 	return starts || (target && (!all_before || primary_comes));

@@ -230,6 +230,8 @@ struct drbd_state_pd {
 	/* @new.peer_replication once this node becomes Inconsistent */
 	bool peer_replicate_next;
 	bool finishing;		/* this sync target sent P_ENABLE_REPLICATION */
+	/* this sync target has reported UpToDate, but we have yet to finish */
+	bool finished;
 	/*
 	 * on a diskless node: the peer has the UUID before the exposed one, but
 	 * all writes that it lacks are still incomplete and can be resent. It

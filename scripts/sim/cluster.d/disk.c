@@ -263,7 +263,7 @@ static void request_advance(struct sim_event *event)
 			}
 			request_say(rq, "flush before");
 		}
-		sim_event_after(event, draw_delay(world.disk_latency / 2));
+		sim_event_after(event, draw_delay(world.disk_latency / 2) + life->node->disk_lag);
 		return;
 	}
 	list_del(&rq->list);

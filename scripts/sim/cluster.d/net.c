@@ -34,6 +34,7 @@ struct pipe {
 	bool app_data;		/* that payload belongs to a P_DATA */
 	bool ended, eof;
 	u32 role_tid, role_asked, role;	/* of the sender's last PREPARE for a role, and of its last such COMMIT */
+	u64 flush, flush_before;	/* the last flush sequence, and that before the last P_ENABLE_REPLICATION */
 	struct sim_event event;
 };
 
@@ -88,7 +89,7 @@ static void pipe_push(struct pipe *p, struct chunk *c)
 	/* What is sent in a burst mostly arrives in one. */
 	if (p->last_due <= sim_now() || !draw(4))
 		p->last_due = max(p->last_due, sim_now() + draw_delay(world.net_latency));
-	c->due = p->last_due;
+	c->due = p->last_due + world.node[p->to->peer]->net_lag[p->from->peer][p->stream];
 	p->queued += c->len;
 	world.traffic += p->stream == DRBD_DATA_STREAM ? c->len : 0;
 	p->ended |= !c->len;
@@ -380,6 +381,17 @@ static void packet_check_uuids(struct pipe *p, const struct drbd_wire_header *he
 		from->misleading += body.uuids.node_mask & BIT(to->id) && to->view.vol[head->vnr].disk == DRBD_D_UP_TO_DATE;
 }
 
+/* A flush round covers a P_ENABLE_REPLICATION only if its number has not been sent before that packet. */
+static void packet_check_flush(struct pipe *p, const struct drbd_wire_header *head, const u8 *at, const u8 *end)
+{
+	if (head->number == DRBD_P_ENABLE_REPLICATION)
+		p->flush_before = p->flush;
+	if (head->number != DRBD_P_FLUSH_REQUESTS || end - at < sizeof(u64))
+		return;
+	p->flush = get_unaligned_be64(at);
+	p->from->life->node->early_flushes += p->flush <= p->flush_before;
+}
+
 /* Attempts to connect may come in a burst, but in the long run at two a second at most. */
 static void count_attempt(const struct life *life, int peer)
 {
@@ -433,6 +445,7 @@ static int chunk_inspect(struct pipe *p, struct chunk *c)
 		}
 		packet_check_role(p, &head, c->data + at + size, end);
 		packet_check_uuids(p, &head, c->data + at + size, end);
+		packet_check_flush(p, &head, c->data + at + size, end);
 		hostile = world.hostile && size == DRBD_WIRE_MAX_HEADER;
 		c->mutated = hostile ? hostile_mutate(&wire_link, p->to->peer, p->from->peer, c->data, c->len) : 0;
 		if (c->mutated)

@@ -256,6 +256,8 @@ static void do_expect(struct step *s)
 		why = UNREST("not as expected: an old role was sent", "n%d", s->node->id);
 	if (flag(s, "compatible") && s->node->misleading)
 		why = UNREST("not as expected: UUIDs that mislead DRBD 9.3", "n%d", s->node->id);
+	if (flag(s, "ordered") && s->node->early_flushes)
+		why = UNREST("not as expected: a flush round was requested too early", "n%d", s->node->id);
 	if (why)
 		unrest_failure(why, s->text);
 }
@@ -658,6 +660,16 @@ static void do_reset(struct step *s) { net_reset(s->node->life, s->peer->id); }
 static void do_refuse(struct step *s) { s->node->refuses_until = sim_now() + s->number[0] * MSEC; }
 static void do_stall(struct step *s) { net_stall(s->node->id, s->peer->id, flag(s, "control"), s->number[0] * MSEC); }
 
+static void do_lag(struct step *s)
+{
+	for_each_member(n) {
+		n->disk_lag = draw(5) ? 0 : draw(s->number[0] * MSEC / 4 + 1);
+		for_each_id(peer, n->peers)
+			for (int stream = 0; stream < DRBD_STREAMS; stream++)
+				n->net_lag[peer][stream] = draw(5) ? 0 : draw(s->number[0] * MSEC + 1);
+	}
+}
+
 static void do_hang(struct step *s)
 {
 	for_each_volume(v)
@@ -882,12 +894,13 @@ static const struct verb verbs[] = {
 	  "create, connect, and skip the initial sync, or only begin it; invalidate: as with 8.4", do_start },
 	{ "wait", "#", "ms", do_wait },
 	{ "settle", "", "wait until all is in sync, or nothing happens for 5 s", do_settle },
-	{ "expect", "n# [primary] [quorum] [secondary] [connected] [alone] [idle] [failed] [served] [good] [synced] [uptodate] [mirrored] [diskless] [partial] [once] [marked] [unmarked] [alg] [steady] [compatible]",
+	{ "expect", "n# [primary] [quorum] [secondary] [connected] [alone] [idle] [failed] [served] [good] [synced] [uptodate] [mirrored] [diskless] [partial] [once] [marked] [unmarked] [alg] [steady] [compatible] [ordered]",
 	  "fail unless it is so after ms; idle: no request or peek is pending; failed: one has; served: none has; good: never outdated or resynced; "
 	  "synced: no disk is Inconsistent; uptodate: all are UpToDate; diskless: volume 0 is; "
 	  "mirrored: takes volume 0 of all peers for UpToDate; partial: has received less than the size of volume 0; once: at most a quarter more than that; "
 	  "marked: has bits in volume 0; unmarked: has none; alg: verify-alg is unchanged; steady: no P_STATE has contradicted the role of its last COMMIT; "
-	  "compatible: has sent no UUIDs that only this driver would understand", do_expect },
+	  "compatible: has sent no UUIDs that only this driver would understand; "
+	  "ordered: no flush round has overtaken its P_ENABLE_REPLICATION", do_expect },
 	{ "memory", "#", "fail if all nodes together have allocated more than so many KiB since the first such step", do_memory },
 	{ "read", "v##", "sector and count; all requests go to each Primary, and are not waited for", do_io },
 	{ "write", "v## [fua] [preflush]", "", do_io },
@@ -943,6 +956,7 @@ static const struct verb verbs[] = {
 	{ "isolate", "n [reset]", "cut from all; with reset, all notice at once", do_isolate },
 	{ "reset", "Np", "this end fails; the other one is half open", do_reset },
 	{ "refuse", "n#", "reset each new connection, for ms", do_refuse },
+	{ "lag", "#", "from now on, one stream in five is slower by a fixed time of up to ms, and one disk in five by a quarter of that", do_lag },
 	{ "stall", "np# [control]", "one stream in one direction, for ms", do_stall },
 	{ "mend", "np", "undo a cut", do_mend },
 	{ "heal", "", "undo all cuts, and boot all nodes", do_heal },

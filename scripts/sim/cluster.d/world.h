@@ -15,6 +15,7 @@
 
 #include "netlink/command.h"
 #include "proto/names.h"
+#include "transport/transport.h"
 
 #define VOLUMES		3
 #define MIN_SECTORS	2048ULL
@@ -90,11 +91,13 @@ struct node {
 	u32 peers;			/* those in its configuration */
 	u32 writers;			/* peers whose writes may be in its cache */
 	u64 hangs_until, refuses_until;
+	u64 disk_lag, net_lag[DRBD_NODES][DRBD_STREAMS];	/* added to each delay */
 	struct life *life;		/* NULL while the power is off */
 	struct view view;
 	struct replica vol[VOLUMES];
 	unsigned int stale_roles;	/* see packet_check_role() */
 	unsigned int misleading;	/* see packet_check_uuids() */
+	unsigned int early_flushes;	/* see packet_check_flush() */
 };
 
 /* One boot of a node. After a crash it lingers, cut off from everything, until it is torn down. */
