@@ -122,7 +122,7 @@ def test_grow_under_a_diskless_primary(cluster):
     lab.parallel(lambda node: lower(node, LARGE))
     lab.shape(0, 1, delay_ms=500)
     # Each block is written once, so that no later write hides the loss of one.
-    writer = client.spawn(f"for i in $(seq {(SMALL - 1) * 256}); do [ -e /run/stop ] && exit; "
+    writer = client.spawn(f"for i in $(seq {(SMALL - 1) * 256}); do [ -e /run/stop ] && exec rm /run/stop; "
                           f"dd if=/dev/urandom of={resource.device} bs=4k seek=$i count=1 oflag=direct status=none || exit; "
                           "sleep 0.05; done")
     lab[0].sh(f"drbdadm resize {resource.name}")
@@ -130,7 +130,7 @@ def test_grow_under_a_diskless_primary(cluster):
     lab[0].sh("until dmesg | grep -q 'began resync as source'; do sleep 0.2; done")
     client.sh("touch /run/stop")
     writer.wait(300)
-    client.sh("rm /run/stop")
+    assert "stop" not in client.sh("ls /run").split(), "the writer has failed, or ended too early"
     in_sync(lab, resource, servers)
     sums = resource.data_checksums(nodes=servers)
     assert sums[0] == sums[1]

@@ -249,7 +249,7 @@ static noinline_for_stack bool drbd_uuids_crossed(struct drbd_peer_device *pd)
 	    env.disk == DRBD_D_UP_TO_DATE && env.peer[node].disk == env.disk &&
 	    drbd_uuid_report_pending(ids, &env, node))
 		return true;
-	/* It has adopted ours since, from a Primary that is gone by now. */
+	/* The peer has since acked a write under our current UUID. */
 	if (env.disk == DRBD_D_UP_TO_DATE && env.peer[node].disk == env.disk &&
 	    drbd_uuid_equal(pd->acked_uuid, ids->current_uuid) &&
 	    !ids->slots[node].uuid &&

@@ -1158,7 +1158,7 @@ int drbd_got_state(struct drbd_peer_device *pd,
 	spin_unlock_irq(&st->lock);
 	if (cstate < DRBD_C_CONNECTING)
 		return 0;
-	/* The option can change before we have the reports of the detach. */
+	/* "bitmap no" can be set while P_STATE of a detach is in transit. */
 	if (state->disk > DRBD_D_FAILED && !bitmap) {
 		drbd_err(pd, "has a disk, but is configured as diskless\n");
 		return -ECONNREFUSED;

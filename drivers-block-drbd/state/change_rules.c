@@ -248,7 +248,7 @@ static void abort_resync(const struct rule_ctx *at)
 		if (pd->new.repl == DRBD_R_WF_BITMAP_S &&
 		    pd->new.disk == DRBD_D_UP_TO_DATE)
 			pd->new.disk = DRBD_D_OUTDATED;
-		/* The peer does not repeat that report. */
+		/* The P_STATE that ended the resync is not sent again. */
 		if (pd->finished && pd->new.disk > DRBD_D_FAILED)
 			pd->new.disk = DRBD_D_UP_TO_DATE;
 		if (drbd_state_outdated_by_resize(at->dev, pd))
