@@ -532,6 +532,10 @@ static void finish_older_test(struct kunit *test)
 	drbd_uuid_set_slot(&f->ids, 4, C, 3);
 	f->ids.slots[4].flags = DRBD_MDF_NODE_EXISTS;
 	f->view[1].current_uuid = B;
+	/* Whatever the dagtags say, C is no ancestor if the sender lacks it. */
+	drbd_uuid_detect_finished(&f->ids, &f->env, 1, 0, &moves);
+	KUNIT_EXPECT_EQ(test, moves.changed, 0);
+	f->view[1].history[0] = C;
 	/* A sync target does not have that generation yet. */
 	f->view[1].flags = DRBD_UUID_FLAG_SYNC_TARGET;
 	drbd_uuid_detect_finished(&f->ids, &f->env, 1, 0, &moves);

@@ -78,7 +78,7 @@ static const struct hs_row rows[] = {
 		.missed = DRBD_MISSED_PEER, .bits = { 1, 0 }, .disk = { UTD, OUT } },
 	/* bitmaps */
 	{ "full sync", "C=a H=b", "C=b", GO, "SS", WFS, DRBD_BITMAP_SET },
-	{ "full sync, target", "C=b", "C=a H=b", GO, "TS", WFT, DRBD_BITMAP_SET },
+	{ "full sync, target", "C=b", "C=a H=b", GO, "TS", WFT, DRBD_BITMAP_SET, .proto = 123 },
 	{ "full sync, no data there", "C=a", "C=JC", GO, "SS", WFS, DRBD_BITMAP_SET },
 	{ "full sync, no data here", "C=JC", "C=a", GO, "TS", WFT, DRBD_BITMAP_SET_ALL },
 	{ "third slot", "C=a n4=b", "C=b", GO, "SC(4)", WFS, DRBD_BITMAP_COPY },
@@ -236,6 +236,67 @@ static void handshake_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, r.notices, row->notices);
 	KUNIT_EXPECT_EQ(test, r.clear_slot, row->clear);
 	KUNIT_EXPECT_EQ(test, r.d.reconcile, row->lost && !row->attach);
+}
+
+/* The peer is still at UUID b. Only the source sets all bits, and only if it must. */
+static void handshake_missed_uuid_test(struct kunit *test)
+{
+	static const struct hs_row target = { "", "C=b", "C=a H=b" };
+	static const struct hs_row source = { "", "C=a B=c H=b", "C=b" };
+	struct drbd_handshake *h = make_handshake(test, &source);
+	struct drbd_uuids *ids = kunit_kmalloc(test, sizeof(*ids), GFP_KERNEL);
+	struct drbd_handshake_result r;
+
+	KUNIT_ASSERT_NOT_NULL(test, ids);
+	*ids = *h->c.ids;
+	h->c.ids = ids;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.bitmap.op, DRBD_BITMAP_SET);
+
+	ids->slots[h->c.peer].fallback = h->c.view->current_uuid;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.bitmap.op, DRBD_BITMAP_KEEP);
+	KUNIT_EXPECT_EQ(test, r.bitmap.slot_uuid, h->c.view->current_uuid);
+
+	/* It has acked a later write, so this must be an old copy of its disk. */
+	drbd_uuid_confirm(ids, ids->current_uuid, BIT(h->c.peer));
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.bitmap.op, DRBD_BITMAP_SET);
+
+	drbd_uuid_handshake(make_handshake(test, &target), &r);
+	KUNIT_EXPECT_EQ(test, r.repl, WFT);
+	KUNIT_EXPECT_EQ(test, r.bitmap.op, DRBD_BITMAP_KEEP);
+}
+
+/* We track the peer since UUID c, and others have resynced it to b. */
+static void handshake_resynced_peer_test(struct kunit *test)
+{
+	static const struct {
+		const char *peer;
+		bool partial, csums;
+		enum drbd_bitmap_op op;
+	} peers[] = {
+		{ "C=b H=c", false, false, DRBD_BITMAP_KEEP },
+		{ "C=b H=c", true, false, DRBD_BITMAP_SET },
+		{ "C=b H=c", false, true, DRBD_BITMAP_SET },
+		/* b may be the losing side of a split brain. */
+		{ "C=b B=c", false, false, DRBD_BITMAP_SET },
+		/* b may be older than c. */
+		{ "C=b H=d", false, false, DRBD_BITMAP_SET },
+		{ "C=b H=c,b", false, false, DRBD_BITMAP_SET },
+	};
+	struct drbd_handshake_result r;
+	int i;
+
+	for (i = 0; i < ARRAY_SIZE(peers); i++) {
+		const struct hs_row row = { "", "C=a B=c H=b", peers[i].peer };
+		struct drbd_handshake *h = make_handshake(test, &row);
+
+		h->partial = peers[i].partial ? BIT(h->c.peer) : 0;
+		h->csums = peers[i].csums;
+		drbd_uuid_handshake(h, &r);
+		KUNIT_EXPECT_EQ_MSG(test, r.bitmap.op, peers[i].op, "row %d", i);
+	}
 }
 
 /* With equal data, the peer's disk takes the local disk state. */
@@ -1250,6 +1311,8 @@ static void handshake_both_sides_test(struct kunit *test)
 
 static struct kunit_case handshake_cases[] = {
 	KUNIT_CASE_PARAM(handshake_test, hs_gen_params),
+	KUNIT_CASE(handshake_missed_uuid_test),
+	KUNIT_CASE(handshake_resynced_peer_test),
 	KUNIT_CASE(handshake_peer_disk_test),
 	KUNIT_CASE(handshake_attach_meets_target_test),
 	KUNIT_CASE(handshake_attach_unused_test),

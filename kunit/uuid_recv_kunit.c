@@ -433,7 +433,7 @@ static void recv_strong_test(struct kunit *test)
 	add_peer(f, 4, DRBD_D_OUTDATED, DRBD_R_AHEAD);	/* weak, in sync */
 	add_peer(f, 5, DRBD_D_UNKNOWN, DRBD_R_OFF);	/* weak, behind */
 	add_peer(f, 6, DRBD_D_DISKLESS, DRBD_R_AHEAD);
-	add_peer(f, 7, DRBD_D_OUTDATED, DRBD_R_AHEAD);	/* behind; not told */
+	add_peer(f, 7, DRBD_D_OUTDATED, DRBD_R_AHEAD);	/* resync to come */
 	f->ids.slots[3].uuid = T;
 	f->ids.slots[5].uuid = T;
 	f->ids.slots[7].uuid = T;
@@ -448,7 +448,7 @@ static void recv_strong_test(struct kunit *test)
 	/* The empty history takes T; U is in slot 4 and needs no entry. */
 	KUNIT_EXPECT_EQ(test, f->ids.history[0], T);
 	KUNIT_EXPECT_EQ(test, f->ids.history[1], 0);
-	KUNIT_EXPECT_EQ(test, result.tell, BIT_ULL(1) | BIT_ULL(4) | BIT_ULL(6));
+	KUNIT_EXPECT_EQ(test, result.tell, BIT_ULL(1) | BIT_ULL(4) | BIT_ULL(6) | BIT_ULL(7));
 }
 
 /* Below a diskless Primary, a node that is behind may be a sync target. */

@@ -65,6 +65,25 @@ def test_lost_peer(cluster):
     finish(lab, resource)
 
 
+def test_peer_returns_while_it_is_fenced(cluster):
+    """unfence-peer comes last, even if fence-peer is slower than the reconnect."""
+    lab, resource = bring_up(cluster, 2, net={"fencing": "resource-only"})
+    skip_initial_sync(lab, resource)
+    primary, other = lab
+    resource.primary(primary)
+    primary.write_file("/run/helper", HELPER)
+    primary.sh("chmod +x /run/helper; touch /run/helper.hold; echo /run/helper > /sys/module/drbd/parameters/usermode_helper")
+    answer(primary, 4)
+    other.sh(f"drbdsetup disconnect {resource.name} {primary.number} --force")
+    primary.wait_until("grep -q ^fence-peer /run/helper.log")
+    other.sh(f"drbdadm connect {resource.name}")
+    primary.wait_until("grep -q ^unfence-peer /run/helper.log")
+    primary.sh(": > /run/helper.log; rm /run/helper.hold")
+    primary.wait_until("grep -q ^unfence-peer /run/helper.log", timeout=60)
+    resource.secondary(primary)
+    finish(lab, resource)
+
+
 def test_failed_disk(cluster):
     """The helper is told which disk has failed, though that is gone by then; applications go on."""
     lab, resource = bring_up_on_mapper(cluster, nodes=2)

@@ -211,3 +211,23 @@ def test_sizes_on_command(cluster):
         disks(resource, node, "UpToDate", [p for p in lab if p is not node])
         assert resource.out_of_sync(node) == 0
     finish(lab, resource)
+
+
+def test_attach_keeps_the_size(cluster):
+    """A disk that has missed a shrink follows it, and the option "size" of an attach cannot truncate a device in use."""
+    lab, resource = bring_up(cluster, nodes=2, capture=False)
+    resource.primary(lab[0])
+    data = Fio(resource.device, 6 * MIB, seed=1)
+    lab[0].sh("drbdsetup detach 0")
+    data.write(lab[0])
+    lab[1].sh("drbdsetup resize 0 --size=8M")
+    wait_size(lab, 8)
+    lab[0].sh(f"drbdadm apply-al {resource.name}")
+    attach = f"drbdsetup attach 0 {DISK} {DISK} internal"
+    refused = lab[0].run(f"{attach} --size=4M")
+    assert refused.rc and "8192 sectors is below the 16384" in refused.err, refused.out + refused.err
+    lab[0].sh(attach)
+    in_sync(lab, resource)
+    assert set(map(size, lab)) == {8}
+    data.verify(lab[0])
+    finish(lab, resource)

@@ -556,6 +556,28 @@ static void drbd_clear_excess_nodes(struct drbd_attach_ctx *a)
 	}
 }
 
+/*
+ * The device may have been shrunk while this disk was detached. Keep that size,
+ * unless the disk could have data that the peers lack.
+ */
+static void drbd_attach_follow_shrink(struct drbd_attach_ctx *a)
+{
+	struct drbd_device *dev = a->dev;
+	u64 size = a->md.virtual_size;
+	int node;
+
+	guard(spinlock_irq)(&dev->res->st.lock);
+	for (node = 0; node < DRBD_NODES; node++) {
+		struct drbd_peer_device *pd = drbd_device_peer(dev, node);
+
+		if (size && size < dev->sb.effective_size && pd &&
+		    pd->sizes_valid && pd->sizes.u_size == size &&
+		    pd->uuids_valid && pd->state.disk == DRBD_D_UP_TO_DATE &&
+		    drbd_peer_has_uuid(&pd->uuids, dev->sb.current_uuid))
+			a->conf.disk_size = size;
+	}
+}
+
 static int drbd_attach_setup_disk(struct drbd_attach_ctx *a)
 {
 	struct drbd_device *dev = a->dev;
@@ -568,6 +590,7 @@ static int drbd_attach_setup_disk(struct drbd_attach_ctx *a)
 	a->md.virtual_size = get_capacity(dev->disk);
 	if (drbd_md_check_attach(&dev->sb, &a->md, &a->why))
 		return drbd_attach_refuse(a);
+	drbd_attach_follow_shrink(a);
 	if (drbd_attach_calc_size(a, &size))
 		return DRBD_ERR_NOMEM;
 	if (drbd_md_check_shrink(&dev->sb, size, a->conf.disk_size, &a->why))

@@ -5,6 +5,7 @@
 #include "../meta/meta.h"
 #include "../net/net.h"
 #include "../resync/exchange_rules.h"
+#include "../resync/resync.h"
 #include "../resync/resync_rules.h"
 #include "../state/log.h"
 #include "cluster.h"
@@ -101,6 +102,7 @@ static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 			h->other_source = i;
 	}
 	h->partial = drbd_bm_partial_nodes(dev);
+	h->csums = env.csums;
 	drbd_add_last_peer_uuids(dev, &env);
 	h->peer_left_behind = drbd_uuid_left_behind(&env, conn->node_id,
 						    pd->uuids.current_uuid);
@@ -292,6 +294,10 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 	h->peer_disk = sp->old.disk;
 	h->peer_role = st->s.conn[c].old.peer_role;
 	drbd_uuid_compare_now(h, kind, &r);
+	/* Only an Outdated disk would ask the UpToDate peer for a resync. */
+	if (h->peer_disk == DRBD_D_CONSISTENT &&
+	    drbd_state_has_good_data(&st->s, d, DRBD_OLD))
+		r.take_disk = false;
 	/*
 	 * In a split brain, the peer would wait or ask forever. Reconnect, so
 	 * that the handshake reports it. Next to a Primary, the handshake would
@@ -409,6 +415,7 @@ void drbd_find_sync_source(struct drbd_device *dev)
 	} else if (best != DRBD_NO_SYNC && repl != DRBD_R_WF_BITMAP_T &&
 		   (!drbd_repl_is_target(repl) ||
 		    READ_ONCE(from->resync.unstable))) {
+		drbd_resync_identify_target(from);
 		drbd_send_uuids(from, DRBD_UUID_FLAG_RESYNC |
 					      DRBD_UUID_FLAG_DISKLESS_PRIMARY);
 		drbd_compare_now(from, DRBD_COMPARE_DISKLESS_PRIMARY);

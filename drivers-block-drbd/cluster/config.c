@@ -116,6 +116,21 @@ static void drbd_net_options_sample_link(struct drbd_connection *conn,
 	}
 }
 
+/*
+ * The peer adopts these options. If both nodes sent them at once for some other
+ * change, they would swap their values.
+ */
+static bool drbd_protocol_options_differ(const struct drbd_net_conf *a,
+					 const struct drbd_net_conf *b)
+{
+	return a->wire_protocol != b->wire_protocol ||
+	       a->after_sb_0p != b->after_sb_0p ||
+	       a->after_sb_1p != b->after_sb_1p ||
+	       a->after_sb_2p != b->after_sb_2p ||
+	       a->two_primaries != b->two_primaries ||
+	       strcmp(a->integrity_alg, b->integrity_alg);
+}
+
 static int drbd_net_options_apply(struct drbd_cmd *cmd,
 				  struct drbd_net_conf *conf, bool *algs)
 {
@@ -133,7 +148,8 @@ static int drbd_net_options_apply(struct drbd_cmd *cmd,
 		rv = drbd_crypto_check_conf(cmd, conf);
 	if (rv != DRBD_NO_ERROR)
 		return rv;
-	if (link.protocol >= drbd_wire_packet(DRBD_P_PROTOCOL_UPDATE)->since) {
+	if (link.protocol >= drbd_wire_packet(DRBD_P_PROTOCOL_UPDATE)->since &&
+	    drbd_protocol_options_differ(conf, &conn->conf)) {
 		update = drbd_protocol_update_alloc(conf);
 		if (!update)
 			return DRBD_ERR_NOMEM;

@@ -112,6 +112,7 @@ static void drbd_state_refresh_inputs(struct drbd_states *st)
 		sc->two_primaries = conn->conf.two_primaries;
 		sc->verify_alg = conn->conf.verify_alg[0];
 		sc->allow_remote_read = conn->conf.allow_remote_read;
+		sc->unmet = !conn->connects;
 		sc->voted = drbd_twopc_connects(tp, sc->node_id) &&
 			    tp->state == DRBD_TWOPC_REPLIED &&
 			    tp->answer == DRBD_TWOPC_YES;
@@ -384,12 +385,19 @@ static void drbd_state_effect_atomic(struct drbd_states *st,
 	}
 }
 
+static bool drbd_same_generation(struct drbd_peer_device *pd)
+{
+	return drbd_pd_repl(pd) == DRBD_R_ESTABLISHED &&
+	       drbd_uuid_equal(pd->uuids.current_uuid,
+			       pd->dev->uuids.current_uuid);
+}
+
 static void drbd_effect_clear_bitmap(struct drbd_peer_device *pd)
 {
-	struct drbd_handshake_result clear = { .bitmap.op = DRBD_BITMAP_KEEP };
 	struct drbd_device *dev = pd->dev;
 	struct drbd_states *st = &dev->res->st;
-	struct drbd_state_pd *sp;
+	int node = pd->conn->node_id;
+	bool same;
 
 	/* An 8.4 peer keeps its bits as well, for the next resync. */
 	if (drbd_conn_is_84(pd->conn))
@@ -397,16 +405,20 @@ static void drbd_effect_clear_bitmap(struct drbd_peer_device *pd)
 	if (!drbd_generation_lock(dev))
 		return;
 	spin_lock_irq(&st->lock);
-	sp = drbd_pd_state(pd);
 	/* The peer may have missed a generation since the state change. */
-	clear.clear_slot = sp && sp->old.repl == DRBD_R_ESTABLISHED &&
-			   drbd_uuid_equal(pd->uuids.current_uuid,
-					   dev->uuids.current_uuid);
+	same = drbd_same_generation(pd);
 	spin_unlock_irq(&st->lock);
-	if (clear.clear_slot) {
+	if (same && drbd_get_ldev(dev)) {
 		/* Disks of one generation can differ, so some bits stay. */
-		drbd_bm_clear_unless_written(dev, pd->conn->node_id);
-		drbd_bm_apply_handshake(pd, &clear);
+		drbd_bm_clear_unless_written(dev, node);
+		spin_lock_irq(&st->lock);
+		/* A receiver may have adopted a new UUID meanwhile. */
+		if (drbd_same_generation(pd))
+			drbd_uuid_replace_slot(&dev->uuids, node, 0, 0);
+		dev->md_dirty = true;
+		spin_unlock_irq(&st->lock);
+		drbd_md_sync(dev);
+		drbd_put_ldev(dev);
 	}
 	mutex_unlock(&dev->generation);
 }

@@ -569,6 +569,11 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 		     drbd_req_can_replay(dev, pd->conn->node_id);
 	result = drbd_diskless_compare(&dev->uuids, &env, pd->conn->node_id,
 				       &dev->exposed, io_error, can_replay);
+	/* It was on the losing side of a split brain. */
+	if (result == DRBD_EXPOSED_DISCONNECT &&
+	    test_bit(DRBD_CONN_DISCARD_MY_DATA, &pd->conn->flags) &&
+	    env.role == DRBD_ROLE_SECONDARY && !drbd_uuid_data_accessible(&env))
+		result = DRBD_EXPOSED_ADOPT;
 	reverted = (result == DRBD_EXPOSED_OUTDATED ||
 		    result == DRBD_EXPOSED_DISCONNECT) &&
 		   drbd_exposed_revert(pd, &env);
@@ -917,6 +922,7 @@ drbd_repl_from_peer_state(struct drbd_peer_device *pd, enum drbd_disk disk,
 	}
 	/* The source of a running resync has been promoted. */
 	if (drbd_repl_is_target(repl) && r.repl == DRBD_R_WF_BITMAP_T &&
+	    r.d.strategy != DRBD_TARGET_SET_BITMAP &&
 	    r.bitmap.op == DRBD_BITMAP_KEEP)
 		return repl;
 	drbd_bm_apply_handshake(pd, &r);

@@ -58,6 +58,64 @@ static void plan_full_resync(const struct drbd_handshake *h,
 }
 
 /*
+ * Is our bitmap for the peer good for @uuid, an ancestor of our data that is not
+ * the bitmap UUID? It is if it has all changes since an ancestor of @uuid. The
+ * history of the peer shows that, unless it has @uuid too: that disk may have
+ * gone back from a later generation.
+ */
+static bool bitmap_covers(const struct drbd_handshake *h, u64 uuid)
+{
+	const struct drbd_uuid_slot *slot = &h->c.ids->slots[h->c.peer];
+	u64 ours = h->c.view->bitmap[h->c.ids->self];
+	u64 since = h->partial & drbd_node_mask(h->c.peer) ? slot->delivered :
+							     slot->uuid;
+
+	if (drbd_uuid_equal(uuid, drbd_uuid_fallback(slot)))
+		return true;
+	if (h->csums || !since || !drbd_uuid_in_history(h->c.ids->history, uuid))
+		return false;
+	/* It has left us behind: @uuid may be a generation that was discarded. */
+	if (drbd_uuid_is_valid(ours) && !drbd_uuid_equal(ours, uuid))
+		return false;
+	/* A sync target does not have the current UUID that it has sent. */
+	if (drbd_uuid_equal(since, h->c.view->current_uuid))
+		return drbd_uuid_equal(since, uuid);
+	return drbd_peer_has_uuid(h->c.view, since) &&
+	       !drbd_uuid_in_history(h->c.view->history, uuid);
+}
+
+/*
+ * A disk may have missed a new UUID, or got one without the source's knowledge.
+ * Its UUID is then only in the history, but the bitmap for it is complete. Only
+ * the source knows that, so the target leaves it to the source to set all bits.
+ * Returns false if this node has to set them.
+ */
+static bool plan_missed_uuid(const struct drbd_handshake *h,
+			     const struct drbd_uuid_decision *d,
+			     struct drbd_bitmap_todo *todo)
+{
+	const struct drbd_uuid_compare_input *c = &h->c;
+	/* With equal UUIDs, the target has sent that of another source. */
+	bool equal = drbd_uuid_equal(c->self, c->view->current_uuid);
+	u64 uuid = equal ? c->view->bitmap[c->ids->self] : c->view->current_uuid;
+
+	if (c->proto < 124 || drbd_uuid_unset(c->ids->current_uuid))
+		return false;
+	if (d->strategy == DRBD_TARGET_SET_BITMAP) {
+		if (!equal && d->rule != DRBD_RULE_HISTORY_PEER)
+			return false;
+		if (h->other_source != DRBD_NO_NODE)
+			todo->merge = drbd_node_mask(h->other_source);
+		return true;
+	}
+	if ((!equal && d->rule != DRBD_RULE_HISTORY_SELF) ||
+	    drbd_uuid_unset(uuid) || !bitmap_covers(h, uuid))
+		return false;
+	todo->slot_uuid = uuid;
+	return true;
+}
+
+/*
  * Does the disk match its generation exactly? Partial resyncs and the last
  * writes of a crashed Primary are only recorded in its own bitmap.
  */
@@ -101,7 +159,8 @@ void drbd_strategy_bitmap(const struct drbd_handshake *h,
 		break;
 	case DRBD_SOURCE_SET_BITMAP:
 	case DRBD_TARGET_SET_BITMAP:
-		plan_full_resync(h, d, todo);
+		if (!plan_missed_uuid(h, d, todo))
+			plan_full_resync(h, d, todo);
 		break;
 	default:
 		break;
@@ -550,8 +609,12 @@ static void handshake_decide(const struct drbd_handshake *h,
 	if (!h->attach)
 		drbd_uuid_reconcile(&h->c, h->disk, h->peer_disk, &h->lost,
 				    &r->d);
-	if (r->d.strategy == DRBD_SPLIT_BRAIN && !stable)
+	if (r->d.strategy == DRBD_SPLIT_BRAIN && !stable) {
 		r->d.strategy = unstable_split_brain(h);
+		if (r->d.strategy == DRBD_NO_SYNC &&
+		    h->c.flags & DRBD_UUID_FLAG_DISCARD_MY_DATA)
+			r->notices |= DRBD_HS_NOT_REVERTING;
+	}
 	if (is_split_brain(r->d.strategy) && !resolve_split_brain(h, r))
 		return;
 	apply_discard(h, r);

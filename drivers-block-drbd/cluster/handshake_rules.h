@@ -52,6 +52,7 @@ struct drbd_handshake {
 	enum drbd_demotion demotion;
 	int other_source;		/* third node we resync from, if any */
 	u64 partial;			/* nodes whose bitmaps are incomplete */
+	bool csums;	/* some connection has csums-alg; see slots_to_inherit() */
 };
 
 /* Why connected nodes compare again */

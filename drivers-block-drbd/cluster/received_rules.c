@@ -133,6 +133,8 @@ bool drbd_uuid_store(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 			      DRBD_UUID_FLAG_STABLE;
 	if (confirms)
 		slot->confirmed = 0;
+	if (!slot->uuid && drbd_peer_has_uuid(got, ids->current_uuid))
+		slot->fallback = 0;
 	return env_has_disk(env) && env->peer[from].proto >= 110 &&
 	       (mark_existing_nodes(ids, env->removed, got) || confirms);
 }
@@ -205,9 +207,13 @@ static bool uuid_rotation_forks(const struct drbd_uuids *ids,
 	/* Each lacks a UUID of the other. @tracked may outlast a resync. */
 	if (drbd_uuid_is_valid(tracked) && drbd_uuid_is_behind(ids, last))
 		return true;
-	/* Has @from lost a Primary with a good disk, or is it left behind? */
+	/*
+	 * Has @from lost a Primary with a good disk, or is it left behind? If
+	 * it was left with this very UUID, the packet has only been overtaken.
+	 */
 	return view->node_mask & drbd_uuid_good_primaries(env) ||
-	       ids->slots[from].uuid;
+	       (ids->slots[from].uuid &&
+		!drbd_uuid_equal(ids->slots[from].uuid, view->current_uuid));
 }
 
 /*
@@ -222,7 +228,9 @@ bool drbd_uuid_generations_tied(const struct drbd_uuids *ids,
 	return env->disk == DRBD_D_UP_TO_DATE && peer->disk == env->disk &&
 	       peer->repl == DRBD_R_ESTABLISHED &&
 	       drbd_peer_is_past(peer, ids->current_uuid) &&
-	       drbd_uuid_in_history(ids->history, peer->uuids->current_uuid);
+	       !drbd_uuid_equal(ids->slots[from].uuid,
+				peer->uuids->current_uuid) &&
+	       drbd_uuid_known(ids, peer->uuids->current_uuid);
 }
 
 static unsigned int
@@ -389,6 +397,7 @@ static bool peer_wants_uuids(const struct drbd_uuid_peer *peer, bool got_slot)
 	case DRBD_R_WF_BITMAP_S:
 	case DRBD_R_SYNC_SOURCE:
 	case DRBD_R_PAUSED_SYNC_S:
+	case DRBD_R_AHEAD:
 	case DRBD_R_ESTABLISHED:
 		return true;
 	default:
@@ -412,6 +421,8 @@ static void follow_strong_nodes(struct drbd_uuids *ids,
 	int n;
 
 	for (n = 0; n < DRBD_NODES; n++) {
+		u64 fallback = ids->slots[n].fallback ?: ids->slots[n].uuid;
+
 		if (n == ids->self || (weak & drbd_node_mask(n)) ||
 		    !ids->slots[n].uuid ||
 		    (view && drbd_uuid_is_valid(view->bitmap[n])) ||
@@ -421,6 +432,7 @@ static void follow_strong_nodes(struct drbd_uuids *ids,
 		     env->peer[n].disk == DRBD_D_INCONSISTENT))
 			continue;
 		drbd_uuid_replace_slot(ids, n, uuid, dagtag);
+		ids->slots[n].fallback = fallback;
 	}
 }
 

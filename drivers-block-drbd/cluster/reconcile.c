@@ -24,10 +24,11 @@ static bool drbd_reconcile_notify_volume(struct drbd_peer_device *pd,
 {
 	struct drbd_resource *res = pd->dev->res;
 	int node = pd->conn->node_id;
+	const struct drbd_uuid_slot *slot = &pd->dev->uuids.slots[node];
 	struct drbd_uuid_env env;
 	struct drbd_state_pd *sp;
 	u64 current_uuid, weak;
-	bool owed;
+	bool owed, pass_on;
 
 	spin_lock_irq(&res->st.lock);
 	sp = drbd_pd_state(pd);
@@ -46,7 +47,15 @@ static bool drbd_reconcile_notify_volume(struct drbd_peer_device *pd,
 		owed &= env.peer[node].repl == DRBD_R_ESTABLISHED;
 	else if (owed && env.peer[node].disk != DRBD_D_OUTDATED)
 		sp->old.reconcile_owed = true;
+	/*
+	 * The last UUID of the lost node may not have reached the peer. While
+	 * we are Primary, no comparison would make up for that.
+	 */
+	pass_on = env.role == DRBD_ROLE_PRIMARY && !pd->dev->generating &&
+		  env.disk == DRBD_D_UP_TO_DATE && !slot->uuid && slot->confirmed;
 	spin_unlock_irq(&res->st.lock);
+	if (owed && pass_on && !is_reply)
+		drbd_send_uuids(pd, DRBD_UUID_FLAG_NEW_DATAGEN);
 	if (owed)
 		drbd_send_current_uuid(pd, current_uuid, weak);
 	return owed;

@@ -142,6 +142,10 @@ static enum drbd_repl drbd_resync_differing_repl(struct drbd_peer_device *pd)
 	if (!drbd_uuid_equal(pd->uuids.current_uuid, uuid) &&
 	    !(primaries & peer && drbd_peer_has_uuid(&pd->uuids, uuid)))
 		return DRBD_R_ESTABLISHED;
+	/* Applications already see the data of the only Primary. */
+	if (s->old.role == DRBD_ROLE_PRIMARY &&
+	    !dev->res->cluster.had_two_primaries)
+		newer = 0;
 	if (!primaries && !newer)
 		return DRBD_R_WF_BITMAP_S;
 	return (primaries ?: newer) & peer && s->old.role != DRBD_ROLE_PRIMARY ?

@@ -1022,6 +1022,30 @@ static bool drbd_fence_code_ok(int code, const struct drbd_fence_conn *fc)
 }
 
 /*
+ * Returns the exit code of fence-peer. If the peer is back and in sync by then,
+ * unfence-peer may have come too early to undo it, so call that again.
+ */
+static int drbd_run_fence_helper(struct drbd_connection *conn)
+{
+	int code = drbd_helper(conn->res, NULL, conn, "fence-peer");
+	struct drbd_peer_device *pd;
+	unsigned long i;
+
+	scoped_guard(spinlock_irq, &conn->res->st.lock) {
+		xa_for_each(&conn->peer_devices, i, pd) {
+			const struct drbd_state_pd *sp = drbd_pd_state(pd);
+
+			if (!sp || sp->old.disk != DRBD_D_UP_TO_DATE ||
+			    drbd_req_disk(pd->dev) != DRBD_D_UP_TO_DATE)
+				return code;
+		}
+	}
+	if (drbd_conn_cstate(conn) == DRBD_C_CONNECTED)
+		drbd_helper(conn->res, NULL, conn, "unfence-peer");
+	return code;
+}
+
+/*
  * An absent peer that is Inconsistent or Outdated cannot take over. But it may
  * have been resynced from @fenced, whose helper has just returned @code. Fence
  * it now, and return its exit code instead if that fails. Even a peer that has
@@ -1047,8 +1071,7 @@ static int drbd_fence_sync_targets(struct drbd_connection *fenced,
 			if (drbd_conn_cstate(conn) == DRBD_C_CONNECTED)
 				continue;
 			rounds += !round;
-			other = drbd_helper(conn->res, NULL, conn,
-					    "fence-peer");
+			other = drbd_run_fence_helper(conn);
 			if (!drbd_fence_code_ok(other, fc) &&
 			    drbd_conn_cstate(conn) != DRBD_C_CONNECTED)
 				code = other;
@@ -1086,7 +1109,7 @@ bool drbd_fence_peer(struct drbd_connection *conn)
 	case DRBD_FENCE_RUN:
 		break;
 	}
-	code = drbd_helper(conn->res, NULL, conn, "fence-peer");
+	code = drbd_run_fence_helper(conn);
 	code = drbd_fence_sync_targets(conn, &fc, code);
 	return drbd_fence_apply_exit_code(conn, code, connects);
 }

@@ -700,6 +700,8 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 	    !pd->uuids.dirty_bits && !connecting && !dev->outdated)
 		sp->old.got_stable = true;
 	todo = drbd_uuid_received(&dev->uuids, &env, node, &ctx);
+	if (drbd_unreported_targets(dev) & drbd_node_mask(node))
+		todo &= ~DRBD_RECV_RAISE_PEER;
 	/* A disk that the peer did not know of still needs its initial sync. */
 	if (env.disk < DRBD_D_INCONSISTENT && pd->state.pdsk == DRBD_D_DISKLESS)
 		todo &= ~DRBD_RECV_SKIP_SYNC;
@@ -1199,19 +1201,12 @@ static void drbd_volume_skip_initial_sync(struct drbd_peer_device *pd)
 			drbd_fail_disk(dev);
 		drbd_put_ldev(dev);
 	}
-	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
-	chg.cause = "skip-initial-sync";
+	spin_lock_irq(&st->lock);
 	drbd_volume_uuid_env(dev, &env);
 	drbd_uuid_set_current(&dev->uuids, pd->uuids.current_uuid, env.role);
 	drbd_uuid_set_slot(&dev->uuids, pd->conn->node_id, 0, 0);
 	dev->md_dirty = true;
-	sp = drbd_pd_state(pd);
-	if (sp) {
-		drbd_req_state(dev)->new.disk = DRBD_D_UP_TO_DATE;
-		sp->new.disk = DRBD_D_UP_TO_DATE;
-	}
-	drbd_change_end(&chg);
-	drbd_md_sync(dev);
+	spin_unlock_irq(&st->lock);
 
 	/* A diskless peer only trusts our disk once it has the new UUID. */
 	for (node = 0; node < DRBD_NODES; node++) {
@@ -1221,8 +1216,16 @@ static void drbd_volume_skip_initial_sync(struct drbd_peer_device *pd)
 	}
 	drbd_send_uuids_to_connected(dev, diskless,
 				     DRBD_UUID_FLAG_SKIP_INITIAL_SYNC, 0, 0);
-	drbd_send_uuids_to_nodes(dev, ~diskless &
-				      ~drbd_node_mask(pd->conn->node_id));
+	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "skip-initial-sync";
+	sp = drbd_pd_state(pd);
+	if (sp) {
+		drbd_req_state(dev)->new.disk = DRBD_D_UP_TO_DATE;
+		sp->new.disk = DRBD_D_UP_TO_DATE;
+	}
+	drbd_change_end(&chg);
+	drbd_md_sync(dev);
+	drbd_send_uuids_to_nodes(dev, ~drbd_node_mask(pd->conn->node_id));
 }
 
 /* The greater of two tied UUIDs wins. Returns the mask of the peers to tell. */

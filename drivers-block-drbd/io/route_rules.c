@@ -186,20 +186,30 @@ static bool interval_older(const struct drbd_interval_state *a,
 	return a->serial && (!b->serial || a->serial < b->serial);
 }
 
+/*
+ * Does @i queue up behind an older peer write? A target's unsent request does,
+ * or a large discard would starve until the resync has left its range.
+ */
+static bool iv_follows_peer_writes(const struct drbd_interval_state *i)
+{
+	return i->kind == DRBD_INTERVAL_RESYNC_READ ||
+	       (i->kind == DRBD_INTERVAL_RESYNC_WRITE &&
+		!(i->flags & DRBD_INTERVAL_READY_TO_SEND));
+}
+
 static bool interval_blocks(const struct drbd_interval_state *new,
 			    const struct drbd_interval_state *old)
 {
 	if (old->flags & DRBD_INTERVAL_SUBMITTED)
 		return true;
-	if (new->kind == DRBD_INTERVAL_RESYNC_READ &&
-	    old->kind == DRBD_INTERVAL_PEER_WRITE)
+	if (iv_follows_peer_writes(new) && old->kind == DRBD_INTERVAL_PEER_WRITE)
 		return interval_older(old, new);
 	/* With disk-drain off, no epoch keeps the writes of a peer in order. */
 	if (new->kind == DRBD_INTERVAL_PEER_WRITE &&
 	    old->kind == DRBD_INTERVAL_PEER_WRITE)
 		return iv_same_peer(new, old) && interval_older(old, new);
 	if (new->kind == DRBD_INTERVAL_PEER_WRITE &&
-	    old->kind == DRBD_INTERVAL_RESYNC_READ && interval_older(new, old))
+	    iv_follows_peer_writes(old) && interval_older(new, old))
 		return false;
 	if (iv_is_app_write(new) && iv_is_resync(old))
 		return old->flags & DRBD_INTERVAL_RECEIVED ||

@@ -1168,8 +1168,12 @@ void drbd_ahead_work(struct work_struct *work)
 		if (pd->congested && sp && drbd_state_replicates(&sp->old) &&
 		    drbd_req_disk(pd->dev) == DRBD_D_UP_TO_DATE &&
 		    sp->old.repl != DRBD_R_STARTING_SYNC_S &&
-		    sp->old.repl != DRBD_R_WF_BITMAP_S)
+		    sp->old.repl != DRBD_R_WF_BITMAP_S) {
 			sp->new.repl = DRBD_R_AHEAD;
+			if (pd->state.disk == DRBD_D_UP_TO_DATE)
+				pd->target_until = get_jiffies_64() +
+						   DRBD_STATE_MAX_DELAY;
+		}
 	}
 	drbd_ahead_clear_congested(conn);
 	rv = drbd_change_end(&chg);

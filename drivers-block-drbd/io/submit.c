@@ -430,6 +430,7 @@ static bool drbd_req_assign_peers(struct drbd_req *req)
 		} else if (io->send_oos & drbd_node_mask(i)) {
 			conn->out.mix.any = true;
 			conn->out.mix.nr = req->epoch;
+			dev->oos_unsent |= drbd_node_mask(i);
 			drbd_req_event(req, DRBD_REQ_EV_NET_OUT_OF_SYNC, i,
 				       false);
 			res->senders_due |= drbd_node_mask(i);

@@ -773,6 +773,9 @@ void drbd_bm_mark_partial_nodes(struct drbd_device *dev, u64 nodes)
 			dev->partial[node] = dev->uuids.slots[node].uuid;
 		else if (d >= 0 && st->s.dev[d].old.disk != DRBD_D_UP_TO_DATE)
 			dev->partial[node] = dev->uuids.current_uuid;
+		dev->uuids.slots[node].delivered =
+			d >= 0 && st->s.dev[d].old.disk == DRBD_D_UP_TO_DATE ?
+			dev->uuids.current_uuid : 0;
 	}
 }
 

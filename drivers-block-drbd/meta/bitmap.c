@@ -383,6 +383,11 @@ void drbd_bm_apply_handshake(struct drbd_peer_device *pd,
 	if (todo.slot_uuid)
 		drbd_uuid_replace_slot(&dev->uuids, node, todo.slot_uuid,
 				       dev->res->dagtag.now);
+	/* The peer has shown which UUID it has. */
+	dev->uuids.slots[node].fallback = 0;
+	/* The bits need not cover all changes since that UUID. */
+	if (todo.slot_uuid && todo.op == DRBD_BITMAP_KEEP)
+		drbd_bm_mark_partial_nodes(dev, drbd_node_mask(node));
 	dev->md_dirty |= r->clear_slot || todo.slot_uuid;
 	if (r->d.rule == DRBD_RULE_JUST_CREATED_SELF)
 		dev->md_dirty |= drbd_uuid_restart_initial_sync(&dev->uuids);
@@ -444,6 +449,14 @@ int drbd_volume_assign_slot(struct drbd_device *dev, int node)
 		if (slot->bitmap_index >= 0)
 			drbd_set_peer_flags(dev, node,
 					    slot->flags | DRBD_MDF_HAVE_BITMAP);
+		/* No vacant slot is left to resync a thin disk from. */
+		if (slot->bitmap_index >= 0 &&
+		    drbd_uuid_free_index(&dev->uuids) < 0) {
+			/* A write must still leave that node behind. */
+			dev->uuids.attached = dev->uuids.current_uuid;
+			drbd_uuid_replace_slot(&dev->uuids, node, 0, 0);
+			drbd_uuid_track_day0(&dev->uuids, node);
+		}
 	}
 	err = bitmap && slot->bitmap_index >= 0 ? 0 : -ENOSPC;
 	spin_unlock_irq(&dev->res->st.lock);
@@ -469,6 +482,8 @@ int drbd_volume_forget_peer(struct drbd_device *dev, int node, u32 keep)
 	spin_lock_irq(&dev->res->st.lock);
 	/* A peer ack that arrives during the copy must already set its bits. */
 	dev->forgotten |= drbd_node_mask(node);
+	if (!keep)
+		dev->leaving |= drbd_node_mask(node) & dev->res->st.s.old.members;
 	slot = dev->uuids.slots[node].bitmap_index;
 	vacant = drbd_uuid_free_index(&dev->uuids);
 	spin_unlock_irq(&dev->res->st.lock);

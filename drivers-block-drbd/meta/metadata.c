@@ -78,7 +78,7 @@ void drbd_volume_uuid_env(struct drbd_device *dev, struct drbd_uuid_env *env)
 	env->disk = s->dev[d].old.disk;
 	env->sources = dev->sources;
 	env->members = s->old.members;
-	env->removed = dev->forgotten & ~s->old.members;
+	env->removed = dev->forgotten & (~s->old.members | dev->leaving);
 	/* A peer that missed a write may resync any node to our UUID. */
 	env->owed = dev->left_out ? ~0ULL :
 		    dev->crash_owed | dev->orphaned | dev->synced;
@@ -259,6 +259,7 @@ void drbd_device_state_changed(struct drbd_device *dev)
 	lockdep_assert_held(&dev->res->st.lock);
 
 	drbd_meta_ops->schedule_resync_request(dev);
+	dev->leaving &= s->old.members;
 	/* The disk matches its UUID again; see drbd_bm_mark_partial_nodes(). */
 	for (n = 0; d >= 0 && n < DRBD_NODES; n++) {
 		if (s->dev[d].old.disk == DRBD_D_UP_TO_DATE &&

@@ -798,6 +798,11 @@ int drbd_md_check_attach(const struct drbd_sb *sb,
 		return md_refuse(info, DRBD_ERR_DISK_TOO_SMALL,
 				 "Current (diskless) capacity %llu, cannot attach smaller (%llu) disk",
 				 attach->virtual_size, capacity);
+	if (attach->disk_size && attach->disk_size < attach->virtual_size &&
+	    (attach->primary || attach->peer_up_to_date))
+		return md_refuse(info, DRBD_ERR_DISK_TOO_SMALL,
+				 "size of %llu sectors is below the %llu that are in use; only resize can shrink the device",
+				 attach->disk_size, attach->virtual_size);
 	for (i = 0; i < DRBD_NODES; i++) {
 		if (attach->bitmap_peers & drbd_node_mask(i) &&
 		    sb->peers[i].bitmap_index == -1)

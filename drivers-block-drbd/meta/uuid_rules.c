@@ -141,6 +141,8 @@ void drbd_uuid_set_slot(struct drbd_uuids *ids, int node, u64 uuid, u64 dagtag)
 {
 	ids->slots[node].uuid = uuid;
 	ids->slots[node].dagtag = uuid ? dagtag : 0;
+	ids->slots[node].fallback = 0;
+	ids->slots[node].delivered = 0;
 }
 
 /* Like drbd_uuid_set_slot(), but push the old value to the history. */
@@ -256,6 +258,12 @@ int drbd_uuid_vacant_index(const struct drbd_uuids *ids, u64 uuid)
 	return -1;
 }
 
+/* The UUID that the node has if it missed one that it was to adopt, or 0 */
+u64 drbd_uuid_fallback(const struct drbd_uuid_slot *slot)
+{
+	return slot->uuid || slot->fallback ? slot->fallback : slot->confirmed;
+}
+
 /* Is this peer left behind by a new generation? */
 static bool uuid_peer_left_behind(const struct drbd_uuid_peer *peer,
 				  const struct drbd_uuid_slot *slot, bool weak)
@@ -299,6 +307,7 @@ u64 drbd_uuid_save_in_slots(struct drbd_uuids *ids,
 	for (n = 0; n < DRBD_NODES; n++) {
 		struct drbd_uuid_slot *slot = &ids->slots[n];
 		const struct drbd_uuid_peer *peer = &env->peer[n];
+		u64 fallback = drbd_uuid_fallback(slot);
 
 		if (n == ids->self || (slot->uuid && slot->uuid != prev))
 			continue;
@@ -316,6 +325,7 @@ u64 drbd_uuid_save_in_slots(struct drbd_uuids *ids,
 				behind |= drbd_node_mask(n);
 		}
 		drbd_uuid_set_slot(ids, n, prev, dagtag);
+		slot->fallback = fallback;
 	}
 	return behind;
 }
@@ -394,6 +404,9 @@ void drbd_uuid_mark_unconfirmed(struct drbd_uuids *ids,
 
 		if (slot->uuid)
 			continue;
+		/* It has lost the Primary, which has yet to notice. */
+		if (peer->disk == DRBD_D_CONSISTENT)
+			slot->fallback = drbd_uuid_fallback(slot) ?: old;
 		if (peer->disk != DRBD_D_UP_TO_DATE || peer->proto < 124 ||
 		    !peer->uuids ||
 		    drbd_peer_has_uuid(peer->uuids, ids->current_uuid))
@@ -421,6 +434,8 @@ bool drbd_uuid_confirm(struct drbd_uuids *ids, u64 uuid, u64 nodes)
 	for (; nodes; nodes &= nodes - 1) {
 		struct drbd_uuid_slot *slot = &ids->slots[__ffs64(nodes)];
 
+		if (!drbd_uuid_equal(uuid, slot->fallback))
+			slot->fallback = 0;
 		if (!slot->confirmed || slot->uuid ||
 		    slot->confirmed == confirmed)
 			continue;
@@ -625,27 +640,11 @@ void drbd_uuid_got_sync_uuid(struct drbd_uuids *ids,
 	view->bitmap[ids->self] = uuid;
 }
 
-/*
- * Free the slot of @node, keeping the flags in @keep (0 to forget the node). A
- * slot without flags goes back to tracking day 0; the caller has already copied
- * the bitmap of a vacant slot.
- */
-void drbd_uuid_forget_peer(struct drbd_uuids *ids, int node, u32 keep)
+/* Give @node the bitmap UUID that goes with a vacant bitmap slot. */
+void drbd_uuid_track_day0(struct drbd_uuids *ids, int node)
 {
-	struct drbd_uuid_slot *slot = &ids->slots[node];
 	int n;
 
-	/* A node that only gives up its disk still counts as a tiebreaker. */
-	if (slot->flags & DRBD_MDF_PEER_DEVICE_SEEN)
-		slot->flags |= DRBD_MDF_NODE_EXISTS;
-	slot->flags &= keep & ~DRBD_MDF_HAVE_BITMAP;
-	slot->bitmap_index = -1;
-	/* The node may have resynced an absent one to our current UUID. */
-	ids->attached = ids->current_uuid;
-	/* Keep the UUID in the history: other nodes may have that data. */
-	drbd_uuid_replace_slot(ids, node, 0, 0);
-	if (slot->flags)
-		return;
 	for (n = 0; n < DRBD_NODES; n++) {
 		const struct drbd_uuid_slot *unused = &ids->slots[n];
 
@@ -656,6 +655,28 @@ void drbd_uuid_forget_peer(struct drbd_uuids *ids, int node, u32 keep)
 			return;
 		}
 	}
+}
+
+/*
+ * Free the slot of @node, keeping the flags in @keep (0 to forget the node). A
+ * slot without flags goes back to tracking day 0; the caller has already copied
+ * the bitmap of a vacant slot.
+ */
+void drbd_uuid_forget_peer(struct drbd_uuids *ids, int node, u32 keep)
+{
+	struct drbd_uuid_slot *slot = &ids->slots[node];
+
+	/* A node that only gives up its disk still counts as a tiebreaker. */
+	if (slot->flags & DRBD_MDF_PEER_DEVICE_SEEN)
+		slot->flags |= DRBD_MDF_NODE_EXISTS;
+	slot->flags &= keep & ~DRBD_MDF_HAVE_BITMAP;
+	slot->bitmap_index = -1;
+	/* The node may have resynced an absent one to our current UUID. */
+	ids->attached = ids->current_uuid;
+	/* Keep the UUID in the history: other nodes may have that data. */
+	drbd_uuid_replace_slot(ids, node, 0, 0);
+	if (!slot->flags)
+		drbd_uuid_track_day0(ids, node);
 }
 
 /* Building the UUID packet for a peer */

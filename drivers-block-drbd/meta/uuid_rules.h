@@ -112,6 +112,7 @@ u64 drbd_uuid_max_dagtag(const struct drbd_uuids *ids);
 
 int drbd_uuid_free_index(const struct drbd_uuids *ids);
 int drbd_uuid_vacant_index(const struct drbd_uuids *ids, u64 uuid);
+u64 drbd_uuid_fallback(const struct drbd_uuid_slot *slot);
 u64 drbd_uuid_save_in_slots(struct drbd_uuids *ids,
 			    const struct drbd_uuid_env *env, u64 weak,
 			    u64 dagtag, u64 fresh);
@@ -133,6 +134,7 @@ u64 drbd_uuid_start_source_84(struct drbd_uuids *ids, int target, u64 dagtag,
 void drbd_uuid_got_sync_uuid(struct drbd_uuids *ids,
 			     const struct drbd_uuid_env *env, int source,
 			     u64 uuid);
+void drbd_uuid_track_day0(struct drbd_uuids *ids, int node);
 void drbd_uuid_forget_peer(struct drbd_uuids *ids, int node, u32 keep);
 
 /* How an UpToDate peer relates to the exposed data */

@@ -434,6 +434,9 @@ bool drbd_uuid_is_behind(const struct drbd_uuids *ids, u64 seen)
  * changed back, and the node may have the content from in between. Its own
  * bitmap for us covers that block, unless it skipped it by checksum too. So
  * @env->csums, the present configuration, is only a second line of defense.
+ *
+ * If the node was behind @start, an unknown UUID need not lie in between. It
+ * can be one that the source has discarded after a split brain.
  */
 static u64 slots_to_inherit(const struct drbd_uuids *ids,
 			    const struct drbd_uuid_env *env,
@@ -850,9 +853,13 @@ static void uuid_node_resynced(struct drbd_uuids *ids,
 	/* A running resync uses the sender's slot. */
 	if (n == from && env->peer[from].repl > DRBD_R_ESTABLISHED)
 		return;
-	/* Use our slot for that generation, if by its dagtag it is later. */
+	/*
+	 * Use our slot for that generation if it is later. The dagtags alone do
+	 * not tell, as they can be from different Primaries.
+	 */
 	found = uuid_find_slot(ids, env->peer[from].uuids->current_uuid);
 	if (found != DRBD_NO_NODE && found != n &&
+	    drbd_peer_has_uuid(env->peer[from].uuids, ids->slots[n].uuid) &&
 	    (s64)(ids->slots[found].dagtag - ids->slots[n].dagtag) > 0)
 		uuid_copy_slot(ids, found, n, partial, moves);
 }
@@ -937,6 +944,11 @@ void drbd_uuid_detect_finished(struct drbd_uuids *ids,
 			continue;
 		if (n != from && peer->configured &&
 		    peer->repl > DRBD_R_ESTABLISHED)
+			continue;
+		/* This new UUID does not reach it, or may not. */
+		if (view->flags & DRBD_UUID_FLAG_NEW_DATAGEN && n != from &&
+		    (view->node_mask & drbd_node_mask(n) ||
+		     (peer->configured && ids->slots[n].fallback)))
 			continue;
 		if (reported_in_sync(view, from, ids->self, n, same))
 			uuid_node_resynced(ids, env, from, n, same, partial,

@@ -114,7 +114,7 @@ struct drbd_rs_source {
 	bool dagtags;			/* DRBD_FF_RESYNC_DAGTAG was agreed */
 	/* an activity log extent of the surrounding 128 MiB is active */
 	bool al_active;
-	bool full; /* too many of the target's requests are queued here */
+	bool full; /* cannot take more requests now; the target asks again */
 	/* it has to wait, for application I/O or behind earlier requests */
 	bool throttled;
 	bool wait_dagtag; /* writes that it depends on have yet to arrive */

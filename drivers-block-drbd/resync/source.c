@@ -206,14 +206,25 @@ static void drbd_rs_source_delay(struct drbd_rs *rs)
 	drbd_resync_kick(rs->pd, DRBD_RESYNC_TICK_MS);
 }
 
-/* A Primary target needs the data for its own I/O: don't delay it. */
+/*
+ * A Primary target needs the data for its own I/O: don't delay it. Nor a target
+ * that gets the writes of a third node, which wait there for our replies. Those
+ * writes make it throttle itself.
+ */
 static bool drbd_rs_source_throttled(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
 	int c = drbd_states_conn(st, pd->conn->node_id);
+	const struct drbd_state_pd *sp = drbd_pd_state(pd);
+	struct drbd_connection *conn;
+	unsigned long node;
 
 	if (c >= 0 && st->s.conn[c].old.peer_role == DRBD_ROLE_PRIMARY)
 		return false;
+	xa_for_each(&pd->dev->res->connections, node, conn) {
+		if (sp && sp->old.replication && !list_empty(&conn->in.order))
+			return false;
+	}
 	return drbd_rs_throttled(pd);
 }
 
@@ -326,6 +337,29 @@ int drbd_source_event(struct drbd_rs *rs, enum drbd_rs_event event)
 	return actions;
 }
 
+/*
+ * A target without flush rounds could finish ahead of the P_OUT_OF_SYNC for a
+ * write during the bitmap exchange. Is such a packet yet to be sent?
+ */
+static bool drbd_out_of_sync_unsent(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	int node = pd->conn->node_id;
+	struct drbd_req *req;
+
+	if (pd->conn->link.version >= DRBD_PROTO_FLUSH ||
+	    drbd_conn_is_84(pd->conn) || drbd_req_suspended(dev) ||
+	    !(dev->oos_unsent & drbd_node_mask(node)))
+		return false;
+	list_for_each_entry(req, &dev->res->writes, writes) {
+		if (req->dev == dev &&
+		    req->r.net[node] & DRBD_REQ_NET_OUT_OF_SYNC)
+			return true;
+	}
+	dev->oos_unsent &= ~drbd_node_mask(node);
+	return false;
+}
+
 /* Handle a resync request. An error drops the connection. */
 int drbd_rs_got_request(struct drbd_connection *conn,
 			struct drbd_peer_device *pd, struct drbd_packet *p)
@@ -351,7 +385,7 @@ int drbd_rs_got_request(struct drbd_connection *conn,
 	rs->digest_size = p->tail_len;
 	memcpy(rs->digest, p->tail, p->tail_len);
 	ctx = drbd_source_context(rs);
-	ctx.full = drbd_rs_over_limit(pd);
+	ctx.full = drbd_rs_over_limit(pd) || drbd_out_of_sync_unsent(pd);
 	/* Don't overtake earlier requests, or the P_STATE with SyncSource. */
 	ctx.throttled = !list_empty(&pd->resync.delayed) ||
 			drbd_rs_source_throttled(pd) ||

@@ -582,10 +582,12 @@ static void outdate_instead_of_consistent(const struct rule_ctx *at)
 /*
  * A lost Primary fences its peers one by one. Until that is complete, a peer
  * that it has not reached yet is still UpToDate, and would upgrade this disk.
+ * After our restart, any peer that we have not met may be that Primary.
  */
 static void keep_disk_fenced(const struct rule_ctx *at)
 {
-	if (at->dev->outdated && at->conn->old.was_primary &&
+	if (at->dev->outdated &&
+	    (at->conn->old.was_primary || (at->conn->unmet && at->s->nconn > 1)) &&
 	    at->conn->new.cstate < DRBD_C_CONNECTED &&
 	    at->conn->fencing == DRBD_FENCING_RESOURCE_AND_STONITH &&
 	    at->s->new.role == DRBD_ROLE_SECONDARY &&

@@ -531,7 +531,8 @@ struct drbd_connection {
  *   instead
  * @acked_uuid: the last new current UUID under which the peer has acked a write
  * @target_until: until then, in jiffies, the P_STATE can be in transit that
- *   shows that a transaction has made the peer a sync target; 0 if none is due
+ *   shows that a transaction has made the peer a sync target, or that it is
+ *   Behind; 0 if none is due
  * @disk_failing: since its last P_STATE, the peer has sent P_CURRENT_UUID as a
  *   Primary that lists itself as weak
  * @told_primary: the last P_STATE sent said that we are Primary; under

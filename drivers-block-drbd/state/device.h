@@ -169,8 +169,10 @@ struct drbd_read_counters {
  *   finished since [S]
  * @left_out: in-sync peers that a P_PEER_ACK omitted since the last new current
  *   UUID [S]
+ * @oos_unsent: peers for which a local write may yet send P_OUT_OF_SYNC [S]
  * @forgotten: nodes whose slot was released; their disk may have been replaced,
  *   so ignore them in peer acks until they resync from us or are in sync [S]
+ * @leaving: forgotten nodes that have stayed members, through other nodes [S]
  * @doubted: disconnected nodes that a third node may have made UpToDate without
  *   our knowledge; quorum does not rely on them being Outdated, if they are
  *   configured peers [S]
@@ -291,7 +293,9 @@ struct drbd_device {
 	unsigned int relays;
 	u64 sources;
 	u64 left_out;
+	u64 oos_unsent;
 	u64 forgotten;
+	u64 leaving;
 	u64 doubted;
 	u64 settled;
 	struct delayed_work ask_work;

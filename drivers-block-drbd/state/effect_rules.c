@@ -130,13 +130,16 @@ static bool own_disk_fails(const struct drbd_state_dev *dev)
 
 /*
  * The peer may have finished its resync without this node learning of it. It
- * then has good data, which the next write makes stale.
+ * then has good data, which the next write makes stale. Without the flush
+ * rounds of @protocol 123, even its attach can have gone unnoticed.
  */
-static bool lost_sync_target(const struct drbd_state_pd *pd)
+static bool lost_sync_target(const struct drbd_state_pd *pd, int protocol)
 {
-	return pd->old.repl >= DRBD_R_ESTABLISHED &&
-	       pd->new.repl < DRBD_R_ESTABLISHED &&
-	       pd->old.disk == DRBD_D_INCONSISTENT &&
+	if (pd->old.repl == DRBD_R_OFF || pd->new.repl != DRBD_R_OFF)
+		return false;
+	if (pd->old.disk <= DRBD_D_NEGOTIATING)
+		return pd->bitmap && protocol >= 110 && protocol < 123;
+	return pd->old.disk == DRBD_D_INCONSISTENT &&
 	       pd->new.disk == DRBD_D_INCONSISTENT;
 }
 
@@ -176,8 +179,8 @@ static bool peer_wants_new_uuid(const struct drbd_state_vector *s,
 
 	if (pd->new.repl == DRBD_R_AHEAD && pd->old.repl != DRBD_R_AHEAD)
 		return true;
-	if (primary && (lost_peer_data(pd) || lost_sync_target(pd)) &&
-	    !s->dev[d].unregistered &&
+	if (primary && !s->dev[d].unregistered &&
+	    (lost_peer_data(pd) || lost_sync_target(pd, s->conn[c].protocol)) &&
 	    (drbd_state_has_good_data(s, d, DRBD_OLD) ||
 	     drbd_state_has_good_data(s, d, DRBD_NEW)))
 		return true;

@@ -215,6 +215,16 @@ struct drbd_uuid_slot {
 		u64 confirmed;
 	};
 	/*
+	 * 0, or an older UUID that the node may still have, as it was lost
+	 * during a rotation. The bitmap is good for that too. Not persistent.
+	 */
+	u64 fallback;
+	/*
+	 * if the bitmap is partial: 0, or the current UUID when the node last
+	 * got a block; all later changes are marked. Not persistent.
+	 */
+	u64 delivered;
+	/*
 	 * per-peer metadata flags; only DRBD_MDF_HAVE_BITMAP and
 	 * DRBD_MDF_NODE_EXISTS are interpreted
 	 * (and DRBD_MDF_PEER_FULL_SYNC by uuid_copy_slot())

@@ -614,7 +614,7 @@ static bool repl_outdates(enum drbd_repl repl)
  * resync, or when a diskless Primary connects, which may know of newer data.
  * So a Primary cannot invalidate its own disk from its only DRBD 9 peer. With a
  * second good peer it can, as the disk then becomes Inconsistent, not Outdated.
- * A disk that misses the writes of another Primary may become Outdated too.
+ * A disk that leaves another Primary, or misses its writes, may be outdated too.
  */
 bool drbd_state_may_be_outdated(const struct drbd_state_vector *s,
 				unsigned int d)
@@ -636,6 +636,9 @@ bool drbd_state_may_be_outdated(const struct drbd_state_vector *s,
 		}
 		if (repl_outdates(pd->new.repl))
 			target = true;
+		if (s->conn[c].old.peer_role == DRBD_ROLE_PRIMARY &&
+		    pd->old.repl != DRBD_R_OFF && pd->new.repl == DRBD_R_OFF)
+			return true;
 		if (pd->new.repl == DRBD_R_OFF ||
 		    s->conn[c].new.peer_role != DRBD_ROLE_PRIMARY)
 			continue;

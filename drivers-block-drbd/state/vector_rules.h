@@ -179,6 +179,7 @@ struct drbd_state_conn {
 	bool two_primaries;
 	bool verify_alg;	/* a verify algorithm is configured */
 	bool allow_remote_read;
+	bool unmet;		/* it has never been Connected */
 	bool voted;		/* we have agreed to the peer's connect */
 };
 

@@ -5,6 +5,7 @@ import email.utils
 import functools
 import math
 import re
+import textwrap
 
 
 class SeriesError(Exception):
@@ -115,11 +116,12 @@ class Series:
         self.renumber()
 
     def add(self, subject, message, after):
-        """A new, empty patch."""
+        """A new, empty patch. Lines of the message that checkpatch would find too long are wrapped."""
         if not re.match(r"[\w/-]+: ", subject):
             subject = f"drbd: {subject}"
         if any(patch.subject == subject for patch in self.patches):
             raise SeriesError(f"there is a patch '{subject}' already")
+        message = re.sub(r".{76,}", lambda line: textwrap.fill(line[0], 72, break_long_words=False, break_on_hyphens=False), message)
         patch = Patch(subject, message, now())
         self.place(patch, after)
         return patch

@@ -358,6 +358,12 @@ def test_base_file_and_maintainers(repo):
     assert repo.having("-\treturn 8;") == repo.having("+F:\tspec") == ["add flush"]
 
 
+def test_long_message_is_wrapped(repo):
+    repo.edit("io.c", "return 1;", "return 2;")
+    repo.series("export", "--patch", "return more", "--message", "word " * 15 + "end.\n\nShort\nlines.")
+    assert repo.having("word\nword end.\n\nShort\nlines.\n") == ["return more"]
+
+
 def test_message_is_edited_in_the_patch(repo):
     repo.edit(next(iter(repo.patches())), "add requests\n", "add struct request\n", repo.top / "patches")
     assert "make export" in repo.refused("check")

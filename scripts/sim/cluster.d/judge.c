@@ -824,6 +824,7 @@ void judge_complete(struct io *io, bool ok, const u8 *data)
 	io->end = moment();
 	io->acked = ok;
 	io->life->failed |= !ok;
+	io->life->stalled |= sim_now() - io->start_time > 300 * NSEC_PER_MSEC;
 	say(1, "%s: #%u %s", io->life->name, io->id, ok ? "completes" : "FAILS");
 	if (world.ruined)
 		return;

@@ -213,6 +213,8 @@ u64 node_received(struct node *n, int vol)
 {
 	u64 sectors = 0;
 
+	if (!n->life || !n->life->res)
+		return 0;
 	for_each_id(peer, n->peers) {
 		struct drbd_peer_device_dump dump = {};
 

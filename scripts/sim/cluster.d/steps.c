@@ -226,6 +226,8 @@ static void do_expect(struct step *s)
 		why = UNREST("not as expected: an open is pending", "n%d", s->node->id);
 	if (flag(s, "failed") && s->node->life && !s->node->life->failed)
 		why = UNREST("not as expected: no request has failed", "n%d", s->node->id);
+	if (flag(s, "prompt") && s->node->life && s->node->life->stalled)
+		why = UNREST("not as expected: a request was slow", "n%d", s->node->id);
 	if (flag(s, "served") && s->node->life && s->node->life->failed)
 		why = UNREST("not as expected: a request has failed", "n%d", s->node->id);
 	for_each_volume(v)
@@ -894,13 +896,13 @@ static const struct verb verbs[] = {
 	  "create, connect, and skip the initial sync, or only begin it; invalidate: as with 8.4", do_start },
 	{ "wait", "#", "ms", do_wait },
 	{ "settle", "", "wait until all is in sync, or nothing happens for 5 s", do_settle },
-	{ "expect", "n# [primary] [quorum] [secondary] [connected] [alone] [idle] [failed] [served] [good] [synced] [uptodate] [mirrored] [diskless] [partial] [once] [marked] [unmarked] [alg] [steady] [compatible] [ordered]",
+	{ "expect", "n# [primary] [quorum] [secondary] [connected] [alone] [idle] [failed] [served] [good] [synced] [uptodate] [mirrored] [diskless] [partial] [once] [marked] [unmarked] [alg] [steady] [compatible] [ordered] [prompt]",
 	  "fail unless it is so after ms; idle: no request or peek is pending; failed: one has; served: none has; good: never outdated or resynced; "
 	  "synced: no disk is Inconsistent; uptodate: all are UpToDate; diskless: volume 0 is; "
 	  "mirrored: takes volume 0 of all peers for UpToDate; partial: has received less than the size of volume 0; once: at most a quarter more than that; "
 	  "marked: has bits in volume 0; unmarked: has none; alg: verify-alg is unchanged; steady: no P_STATE has contradicted the role of its last COMMIT; "
 	  "compatible: has sent no UUIDs that only this driver would understand; "
-	  "ordered: no flush round has overtaken its P_ENABLE_REPLICATION", do_expect },
+	  "ordered: no flush round has overtaken its P_ENABLE_REPLICATION; prompt: no request has taken more than 300 ms", do_expect },
 	{ "memory", "#", "fail if all nodes together have allocated more than so many KiB since the first such step", do_memory },
 	{ "read", "v##", "sector and count; all requests go to each Primary, and are not waited for", do_io },
 	{ "write", "v## [fua] [preflush]", "", do_io },
@@ -1328,7 +1330,7 @@ static void expel_hostile_peers(void)
 static void finish(void)
 {
 	int primaries = 0, pick = draw(hweight32(world.nodes));
-	bool hostile = world.hostile, stale = false, fine;
+	bool hostile = world.hostile, stale = false, apart = false, fine;
 	const char *why;
 
 	while (n_loads--)
@@ -1348,6 +1350,12 @@ static void finish(void)
 	for_each_member(n) {
 		primaries += n->view.primary;
 		stale |= n->view.primary && judge_is_stale(n);
+		apart |= n->view.connected != n->peers;
+	}
+	/* If the schedule has resolved it, the disks must be equal in the end. */
+	if (world.split_brain && !apart) {
+		judge_discard();
+		world.split_brain = false;
 	}
 	world.hostile = 0;
 	if (hostile)
