@@ -569,7 +569,7 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 		     drbd_req_can_replay(dev, pd->conn->node_id);
 	result = drbd_diskless_compare(&dev->uuids, &env, pd->conn->node_id,
 				       &dev->exposed, io_error, can_replay);
-	/* It was on the losing side of a split brain. */
+	/* discard-my-data: our exposed UUID has lost a split brain. */
 	if (result == DRBD_EXPOSED_DISCONNECT &&
 	    test_bit(DRBD_CONN_DISCARD_MY_DATA, &pd->conn->flags) &&
 	    env.role == DRBD_ROLE_SECONDARY && !drbd_uuid_data_accessible(&env))

@@ -74,7 +74,7 @@ static bool bitmap_covers(const struct drbd_handshake *h, u64 uuid)
 		return true;
 	if (h->csums || !since || !drbd_uuid_in_history(h->c.ids->history, uuid))
 		return false;
-	/* It has left us behind: @uuid may be a generation that was discarded. */
+	/* If the peer tracks us too, @uuid may have lost a split brain. */
 	if (drbd_uuid_is_valid(ours) && !drbd_uuid_equal(ours, uuid))
 		return false;
 	/* A sync target does not have the current UUID that it has sent. */

@@ -700,6 +700,7 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 	    !pd->uuids.dirty_bits && !connecting && !dev->outdated)
 		sp->old.got_stable = true;
 	todo = drbd_uuid_received(&dev->uuids, &env, node, &ctx);
+	/* The peer's last P_STATE says UpToDate, but the next one will not. */
 	if (drbd_unreported_targets(dev) & drbd_node_mask(node))
 		todo &= ~DRBD_RECV_RAISE_PEER;
 	/* A disk that the peer did not know of still needs its initial sync. */

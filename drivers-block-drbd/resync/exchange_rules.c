@@ -945,7 +945,7 @@ void drbd_uuid_detect_finished(struct drbd_uuids *ids,
 		if (n != from && peer->configured &&
 		    peer->repl > DRBD_R_ESTABLISHED)
 			continue;
-		/* This new UUID does not reach it, or may not. */
+		/* Keep the slot if node n may miss the Primary's new UUID. */
 		if (view->flags & DRBD_UUID_FLAG_NEW_DATAGEN && n != from &&
 		    (view->node_mask & drbd_node_mask(n) ||
 		     (peer->configured && ids->slots[n].fallback)))
