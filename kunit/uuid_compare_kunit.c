@@ -75,8 +75,10 @@ static const struct vector vectors[] = {
 	{ "", "C=a H=d", "C=b H=f", "UN", "history-both", "UN" },
 	{ "", "C=a", "C=b", "UN", "history-both", "UN" },
 	{ "", "C=a B=c", "C=b H=c", "XD", "history-both", "XD" },
-	/* Each is an ancestor of the other: the results do not mirror. */
-	{ "", "C=a B=b", "C=b B=a", "TB", "bitmap-peer", "TB" },
+	/* Each is an ancestor of the other. */
+	{ "", "C=a B=b", "C=b B=a", "XD", "bitmap-both", "XD" },
+	{ "", "C=a B=b", "C=b n7=a", "XD", "bitmap-both", "XD" },
+	{ "", "C=a n7=b", "C=b n7=a", "XD", "bitmap-both", "XD" },
 	{ "", "C=a B=-1", "C=b B=-1", "XA", "bitmap-both", "XA" },
 	{ "", "C=a n7=d H=d", "C=d", "SC(7)", "bitmap-self-other", "TC(7)" },
 	{ "", "C=a H=d", "C=d", "SS", "history-self", "TS" },

@@ -78,7 +78,7 @@ static const struct hs_row rows[] = {
 		.missed = DRBD_MISSED_PEER, .bits = { 1, 0 }, .disk = { UTD, OUT } },
 	/* bitmaps */
 	{ "full sync", "C=a H=b", "C=b", GO, "SS", WFS, DRBD_BITMAP_SET },
-	{ "full sync, target", "C=b", "C=a H=b", GO, "TS", WFT, DRBD_BITMAP_SET, .proto = 123 },
+	{ "full sync, target", "C=b", "C=a H=b", GO, "TS", WFT, DRBD_BITMAP_SET },
 	{ "full sync, no data there", "C=a", "C=JC", GO, "SS", WFS, DRBD_BITMAP_SET },
 	{ "full sync, no data here", "C=JC", "C=a", GO, "TS", WFT, DRBD_BITMAP_SET_ALL },
 	{ "third slot", "C=a n4=b", "C=b", GO, "SC(4)", WFS, DRBD_BITMAP_COPY },
@@ -241,7 +241,7 @@ static void handshake_test(struct kunit *test)
 /* The peer is still at UUID b. Only the source sets all bits, and only if it must. */
 static void handshake_missed_uuid_test(struct kunit *test)
 {
-	static const struct hs_row target = { "", "C=b", "C=a H=b" };
+	static const struct hs_row target = { "", "C=b", "C=a B=c H=b" };
 	static const struct hs_row source = { "", "C=a B=c H=b", "C=b" };
 	struct drbd_handshake *h = make_handshake(test, &source);
 	struct drbd_uuids *ids = kunit_kmalloc(test, sizeof(*ids), GFP_KERNEL);

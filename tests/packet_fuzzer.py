@@ -324,7 +324,8 @@ class Fuzzer:
 def main(seed, count):
     """See the top of the file."""
     fuzzer, begin = Fuzzer(seed), time.monotonic()
-    while fuzzer.read.total() < int(count):
+    # Many packets of a few harmless types would show little.
+    while fuzzer.read.total() < int(count) or len(fuzzer.read) < 30:
         fuzzer.round()
         print(f"{time.monotonic() - begin:.0f} s: {fuzzer.read.total()} packets, {fuzzer.connections} connections",
               file=sys.stderr, flush=True)

@@ -272,6 +272,18 @@ def test_new_volume_fails_no_writes(cluster):
     finish(lab, resource)
 
 
+def test_deleted_volume_suspends_no_longer(cluster):
+    """A volume is added on the Primary alone, which suspends all I/O, and is removed again."""
+    lab, resource, _ = quorate_cluster(cluster, 2, options={"on-no-quorum": "suspend-io"})
+    resource.primary(lab[0])
+    lab[0].sh(f"drbdsetup new-minor {resource.name} 1 1 && drbdsetup resource-options {resource.name}")
+    assert "suspended:quorum" in lab[0].sh(f"drbdsetup events2 --now {resource.name}")
+    lab[0].sh("drbdsetup del-minor 1")
+    assert "suspended:quorum" not in lab[0].sh(f"drbdsetup events2 --now {resource.name}")
+    Fio(resource.device, MIB).write(lab[0])
+    finish(lab, resource)
+
+
 @pytest.mark.parametrize("through", ["tiebreaker", "voter"])
 def test_voter_returns_over_one_link(cluster, through):
     """A voter that was discounted connects to one node, and the cluster splits again. Only one side may keep quorum."""

@@ -5,6 +5,7 @@ import time
 
 from test_control_plane import bring_up, established, finish, long, skip_initial_sync
 from test_data_plane import FAST, assert_identical, in_sync
+from test_quorum import quorate_cluster
 
 from drbdlab import MIB
 from drbdlab.workload import Fio
@@ -152,6 +153,23 @@ def test_verify_source_loses_its_disk(cluster):
     lab[0].sh("drbdsetup detach 0 --force")
     lab[1].wait_until(f"drbdsetup events2 --now {resource.name} | grep peer-disk:Diskless")
     assert "Online verify done" not in lab[1].sh("dmesg")
+
+
+def test_resync_does_not_wait_for_a_verify(cluster):
+    """A disk misses a write of a diskless Primary while it is being compared with the only other one."""
+    lab, resource, _ = quorate_cluster(cluster, 3, [2], net=ALGS)
+    stale, good, client = lab
+    resource.primary(client)
+    good.sh(f"drbdsetup peer-device-options {resource.name} 0 0 --c-plan-ahead=0 --resync-rate=40k")
+    good.sh(f"drbdadm verify {resource.name}:{stale.name}/0")
+    client.sh(f"drbdsetup disconnect {resource.name} 0 --force")
+    client.sh(f"dd if=/dev/urandom of={resource.device} bs={BLOCK} count=1 oflag=direct")
+    stale.wait_until(f"drbdadm dstate {resource.name} | grep ^Outdated")
+    client.sh(f"drbdsetup connect {resource.name} 0")
+    stale.wait_until(f"drbdadm dstate {resource.name} | grep ^UpToDate")
+    assert "aborting online verify" in stale.sh("dmesg") + good.sh("dmesg")
+    assert len({node.sh(f"dd if=/dev/vda bs={BLOCK} count=1 iflag=direct status=none | md5sum") for node in (stale, good)}) == 1
+    finish(lab, resource)
 
 
 def test_verify_of_an_outdated_disk(cluster):

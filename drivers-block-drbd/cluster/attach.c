@@ -786,6 +786,37 @@ static void drbd_attach_ctx_free(struct drbd_attach_ctx *a)
 	kfree(a);
 }
 
+static bool drbd_peers_have_volume(struct drbd_device *dev)
+{
+	struct drbd_states *st = &dev->res->st;
+	unsigned int c;
+	int d;
+
+	guard(spinlock_irq)(&st->lock);
+	d = drbd_states_dev(st, dev->volume);
+	for (c = 0; d >= 0 && c < st->s.nconn; c++) {
+		if (st->s.conn[c].old.cstate == DRBD_C_CONNECTED &&
+		    drbd_state_pd(&st->s, d, c)->old.repl == DRBD_R_OFF)
+			return false;
+	}
+	return true;
+}
+
+/*
+ * Wait for the answers to the announcement of a new volume. An attach that
+ * overtakes them takes a reconnect, which interrupts all other volumes. But a
+ * peer that does not have the volume yet never answers.
+ */
+static void drbd_attach_await_peers(struct drbd_device *dev)
+{
+	unsigned long age = jiffies - READ_ONCE(dev->added_at);
+
+	if (age < HZ)
+		wait_event_interruptible_timeout(dev->res->st.wait,
+						 drbd_peers_have_volume(dev),
+						 HZ - age);
+}
+
 static int drbd_attach_run(struct drbd_cmd *cmd, void *arg)
 {
 	struct drbd_device *dev = cmd->device;
@@ -859,6 +890,7 @@ int drbd_attach(struct drbd_cmd *cmd, const struct drbd_disk_conf *conf,
 					     drbd_detach_done(a->dev),
 					     5 * HZ) > 0)
 		flush_work(&a->dev->release_work);
+	drbd_attach_await_peers(a->dev);
 	/* A failure is reported later; other errors take priority. */
 	a->opened = drbd_backing_open(conf->backing_dev, conf->meta_dev,
 				      conf->meta_dev_idx, &a->meta_failed);

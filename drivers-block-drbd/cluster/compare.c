@@ -10,6 +10,9 @@
 #include "../state/log.h"
 #include "cluster.h"
 
+/* With the back-off, these take a few seconds. */
+#define EARLY_HANDSHAKES	8
+
 /* Add to @env the UUIDs that were last received from disconnected peers. */
 void drbd_add_last_peer_uuids(struct drbd_device *dev,
 			      struct drbd_uuid_env *env)
@@ -90,6 +93,7 @@ static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 	h->peer_forks = drbd_uuid_peer_forks(&dev->uuids, &env, &pd->uuids,
 					     h->peer_role == DRBD_ROLE_PRIMARY);
 	h->last_disk = drbd_uuid_last_disk(&env);
+	h->early = READ_ONCE(conn->handshakes) <= EARLY_HANDSHAKES;
 	h->dry_run = h->c.connecting && drbd_handshake_is_dry_run(conn);
 	h->two_primaries = conn->conf.two_primaries;
 	h->stonith = st->s.conn[c].fencing == DRBD_FENCING_RESOURCE_AND_STONITH;
@@ -310,6 +314,11 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 	    sp->old.repl == DRBD_R_ESTABLISHED &&
 	    !drbd_strategy_determined(r.d.strategy))
 		r.reconnect = true;
+	if (r.repl != DRBD_R_OFF && drbd_ov_can_abort(pd)) {
+		drbd_warn(pd, "aborting online verify for a resync; reconnecting\n");
+		r.reconnect = true;
+		r.repl = DRBD_R_OFF;
+	}
 	/*
 	 * Leave the bitmap alone in a resync, as the peer is only told of newly
 	 * set bits, and while the peer's is coming in, which will start one.

@@ -6,11 +6,6 @@
  * and do not exchange the result. So that the results mirror each other, the
  * rules come in pairs, in a fixed order, and only use what both nodes know;
  * e.g. slots that are not sent must not be looked at.
- *
- * If each node has the other's current UUID as a bitmap UUID, each is the
- * other's ancestor. That is not treated specially, as existing peers do not
- * either: both become the target, and neither disk is overwritten. Two UpToDate
- * disks then wait for each other's bitmap until they are disconnected.
  */
 
 #include <linux/minmax.h>
@@ -349,12 +344,21 @@ static bool uuid_compare_bitmaps(const struct drbd_uuid_compare_input *c,
 	u64 bs = c->ids->slots[c->peer].uuid;
 	u64 bp = c->view->bitmap[c->ids->self];
 	u64 peer = c->view->current_uuid;
-	int n;
+	int n = uuid_find_peer_slot(c, c->self);
 
+	/*
+	 * Each is the other's ancestor, after a split brain was resolved both
+	 * ways. DRBD 9.3 makes both the target.
+	 */
+	if (c->proto > DRBD_PROTO_84_MAX &&
+	    (drbd_uuid_equal(c->self, bp) || n != DRBD_NO_NODE) &&
+	    (drbd_uuid_equal(bs, peer) ||
+	     uuid_find_own_slot(c, peer) != DRBD_NO_NODE))
+		return uuid_decide(d, DRBD_SPLIT_BRAIN_DISCONNECT,
+				   DRBD_RULE_BITMAP_BOTH);
 	if (drbd_uuid_equal(c->self, bp))
 		return uuid_decide(d, DRBD_TARGET_USE_BITMAP,
 				   DRBD_RULE_BITMAP_PEER);
-	n = uuid_find_peer_slot(c, c->self);
 	if (n != DRBD_NO_NODE)
 		return uuid_decide_node(d, DRBD_TARGET_CLEAR_BITMAP, n,
 					DRBD_RULE_BITMAP_PEER_OTHER);

@@ -177,12 +177,8 @@ out:
 static void drbd_net_options_reevaluate(struct drbd_connection *conn)
 {
 	struct drbd_peer_device *pd;
-	struct drbd_change chg;
 
-	drbd_change_begin(&chg, &conn->res->st,
-			  DRBD_CHG_HARD | DRBD_CHG_FORCE_RECALC);
-	chg.cause = "net-options";
-	drbd_change_end(&chg);
+	drbd_states_recalc(&conn->res->st, "net-options");
 	drbd_for_each_peer_device(conn, pd)
 		drbd_update_limits(pd->dev);
 }

@@ -139,6 +139,7 @@ static void drbd_state_refresh_inputs(struct drbd_states *st)
 			sd->slot_flags[i] = dev->uuids.slots[i].flags;
 		for (c = 0; c < s->nconn; c++)
 			drbd_state_refresh_peer(st, dev, d, c);
+		sd->unwritten = !dev->has_written;
 		sd->idle = list_empty(&res->writes);
 		sd->unlogged_writes = sd->md_flags & DRBD_MDF_AL_DISABLED &&
 				      drbd_req_unfinished(dev);
@@ -666,7 +667,7 @@ static void drbd_device_effect(struct drbd_device *dev,
 		drbd_helper_call_async(dev->res, dev, NULL, "quorum-lost");
 		break;
 	case DRBD_DO_FLUSH_REQUESTS:
-		drbd_flush_send(dev);
+		drbd_flush_send_round(dev);
 		break;
 	default:
 		break;

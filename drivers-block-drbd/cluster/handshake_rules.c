@@ -104,6 +104,14 @@ static bool plan_missed_uuid(const struct drbd_handshake *h,
 	if (d->strategy == DRBD_TARGET_SET_BITMAP) {
 		if (!equal && d->rule != DRBD_RULE_HISTORY_PEER)
 			return false;
+		/*
+		 * The source knows of nothing that we lack, as after a rollback
+		 * of this disk. If a third node tells it the same before the
+		 * COMMIT, DRBD 9.3 clears the bits that it has just set.
+		 */
+		if (!equal && c->connecting && !c->view->bitmap[c->ids->self] &&
+		    !c->view->dirty_bits)
+			return false;
 		if (h->other_source != DRBD_NO_NODE)
 			todo->merge = drbd_node_mask(h->other_source);
 		return true;
@@ -488,6 +496,21 @@ static bool would_follow_fork(const struct drbd_handshake *h,
 }
 
 /*
+ * As target of a sync target, this disk would get all the bits of that resync,
+ * and no data before its end. Give the connect to the real source a head start.
+ */
+static bool would_follow_target(const struct drbd_handshake *h,
+				enum drbd_strategy strategy)
+{
+	return h->early && h->c.connecting && drbd_strategy_is_target(strategy) &&
+	       h->disk >= DRBD_D_OUTDATED &&
+	       h->peer_disk == DRBD_D_INCONSISTENT &&
+	       h->role == DRBD_ROLE_SECONDARY &&
+	       h->peer_role == DRBD_ROLE_SECONDARY &&
+	       h->c.view->flags & DRBD_UUID_FLAG_SYNC_TARGET;
+}
+
+/*
  * Between Secondaries, a split brain may vanish once a Primary's writes have
  * arrived. One with a Primary is real; ignoring it would make the diverged disk
  * UpToDate. A connect is retried until both nodes are stable and the policies
@@ -629,7 +652,7 @@ static void handshake_decide(const struct drbd_handshake *h,
 	if (r->outdate || would_lose_last_disk(h, &r->d) ||
 	    would_outdate_newer_data(h, r->d.strategy) ||
 	    primary_would_switch_data(h, r->d.strategy) ||
-	    would_follow_fork(h, r))
+	    would_follow_fork(h, r) || would_follow_target(h, r->d.strategy))
 		r->d.strategy = DRBD_RETRY_CONNECT;
 }
 

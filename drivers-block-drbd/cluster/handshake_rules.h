@@ -42,6 +42,7 @@ struct drbd_handshake {
 	bool peer_forks;		/* diverged from an UpToDate peer */
 	bool last_disk;			/* see drbd_uuid_last_disk() */
 	bool attach;			/* the nodes are connected already */
+	bool early;			/* one of the first attempts to connect */
 	bool dry_run;			/* connect --tentative on either node */
 	bool two_primaries;		/* allow-two-primaries */
 	bool stonith;			/* fencing resource-and-stonith */

@@ -194,6 +194,11 @@ drbd_reconcile_compare(struct drbd_connection *conn, struct drbd_handshake *h,
 			DRBD_RECONCILE_SOURCE;
 		if (!n || what != DRBD_RECONCILE_NONE)
 			what = drbd_reconcile_direction(vc, n + 1, offset);
+		/* Have a verify stop early if it is in the way, and compare then. */
+		if (offset && drbd_repl_is_verify(vc[n].repl)) {
+			pd->resync.verify.yield = true;
+			pd->unreconciled = offset > 0;
+		}
 		n = 1;
 	}
 	return what;

@@ -216,6 +216,8 @@ drbd_resync_request_pick_source(struct drbd_device *dev, bool *remind)
 			return pd;
 		if (pd && pd->conn->conf.two_primaries)
 			two_primaries |= drbd_node_mask(node);
+		if (pd && drbd_ov_can_abort(pd))
+			env.peer[node].repl = DRBD_R_ESTABLISHED;
 	}
 	/* We are or reach one of two Primaries, but miss the other's writes. */
 	if (st->s.weak &&

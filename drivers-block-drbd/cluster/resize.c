@@ -313,6 +313,7 @@ struct size_exchange {
 	struct drbd_size_remote offer;
 	struct drbd_size_local here;
 	struct drbd_size_received r;
+	u16 dds_flags;
 };
 
 /* Note the peers with which the area that was added has to be resynced. */
@@ -381,7 +382,7 @@ static int drbd_sizes_follow_peer(struct drbd_peer_device *pd,
 {
 	const struct drbd_resize_args to = {
 		.sectors = x->r.size,
-		.clean = pd->sizes.dds_flags & DRBD_SIZE_NO_RESYNC,
+		.clean = x->dds_flags & DRBD_SIZE_NO_RESYNC,
 	};
 	struct drbd_device *dev = pd->dev;
 	int err = drbd_resize_connected(dev, &to);
@@ -454,6 +455,7 @@ static int drbd_sizes_evaluate(struct drbd_peer_device *pd,
 			    (handshake && disk_is_attached(disk) &&
 			     pd->uuids.flags & DRBD_UUID_FLAG_SYNC_TARGET),
 	};
+	x->dds_flags = pd->sizes.dds_flags;
 	drbd_sizes_sample_local(pd, own_max, &x->here);
 	x->here.handshake = handshake;
 	/*
@@ -488,7 +490,7 @@ static int drbd_sizes_evaluate(struct drbd_peer_device *pd,
 	mutex_unlock(&dev->resizing);
 	if (!err && x->r.verdict == DRBD_SIZE_APPLY &&
 	    x->r.size != x->here.current_size) {
-		drbd_send_sizes_to_peers(dev, pd->sizes.dds_flags);
+		drbd_send_sizes_to_peers(dev, x->dds_flags);
 		drbd_grow_resync_neighbors(dev);
 	}
 	return err;

@@ -856,7 +856,7 @@ static bool drbd_fence_settles_disk(const struct drbd_state_vector *s,
 		const struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
 
 		if (pd->new.disk == DRBD_D_UP_TO_DATE && pd->stable &&
-		    pd->new.repl == DRBD_R_ESTABLISHED && !pd->oos_bits &&
+		    drbd_repl_is_steady(pd->new.repl) && !pd->oos_bits &&
 		    drbd_uuid_equal(pd->current_uuid, s->dev[d].current_uuid))
 			return drbd_state_may_be_up_to_date(s, d);
 	}

@@ -1276,7 +1276,7 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
 	if (todo & DRBD_RECV_FORK)
 		return -EAGAIN;
 	if (flush)
-		drbd_flush_send(dev);
+		drbd_flush_send(dev->res);
 	if (todo & DRBD_RECV_ABORT_WEAK)
 		drbd_abort_weak_resyncs(dev, uuids->node_mask);
 	if (todo & DRBD_RECV_UNSTABLE)

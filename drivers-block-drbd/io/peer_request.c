@@ -1082,7 +1082,7 @@ int drbd_got_out_of_sync(struct drbd_connection *conn,
 		drbd_oos_update_by(pd->dev, conn->node_id,
 				   slots & drbd_slots_left_behind(pd), 0,
 				   w->sector, w->blksize);
-	} else if (sp && sp->old.repl == DRBD_R_ESTABLISHED &&
+	} else if (sp && drbd_repl_is_steady(sp->old.repl) &&
 		   drbd_sources_may_omit(pd) &&
 		   (!good || conn->res->st.s.old.role == DRBD_ROLE_SECONDARY)) {
 		/* Have a resync from any node that got the write bring it. */

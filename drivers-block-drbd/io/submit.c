@@ -582,6 +582,7 @@ static void drbd_req_begin_write(struct drbd_req *req, struct bio_list *submit)
 	if (req->r.size) {
 		/* Note the writer: a read-write remount does not reopen. */
 		dev->writable = dev->openers;
+		dev->has_written = true;
 		drbd_log_append(req);
 		acked = drbd_req_assign_peers(req);
 		if (drbd_req_awaits_uuid_ack(dev, req->epoch))

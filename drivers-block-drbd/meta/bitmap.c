@@ -437,6 +437,7 @@ void drbd_bm_mark_copies(struct drbd_device *dev,
 int drbd_volume_assign_slot(struct drbd_device *dev, int node)
 {
 	struct drbd_uuid_slot *slot = &dev->uuids.slots[node];
+	const struct drbd_state_pd *sp;
 	bool bitmap;
 	int err;
 
@@ -449,9 +450,14 @@ int drbd_volume_assign_slot(struct drbd_device *dev, int node)
 		if (slot->bitmap_index >= 0)
 			drbd_set_peer_flags(dev, node,
 					    slot->flags | DRBD_MDF_HAVE_BITMAP);
-		/* No vacant slot is left to resync a thin disk from. */
+		/*
+		 * It takes a bitmap UUID to resume the initial resync of a new
+		 * disk, and to resync a thin one if no vacant slot is left.
+		 */
+		sp = drbd_states_pd(&dev->res->st, node, dev->volume);
 		if (slot->bitmap_index >= 0 &&
-		    drbd_uuid_free_index(&dev->uuids) < 0) {
+		    ((sp && sp->old.disk == DRBD_D_DISKLESS) ||
+		     drbd_uuid_free_index(&dev->uuids) < 0)) {
 			/* A write must still leave that node behind. */
 			dev->uuids.attached = dev->uuids.current_uuid;
 			drbd_uuid_replace_slot(&dev->uuids, node, 0, 0);

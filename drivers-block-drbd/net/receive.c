@@ -44,7 +44,7 @@ static void drbd_doubt_lost_target(struct drbd_connection *conn, int c)
 		    pd->state.disk != DRBD_D_INCONSISTENT &&
 		    pd->state.disk != DRBD_D_OUTDATED)
 			sp->new.disk = DRBD_D_UNKNOWN;
-		if (pd && sp->old.repl == DRBD_R_ESTABLISHED &&
+		if (pd && drbd_repl_is_steady(sp->old.repl) &&
 		    sp->old.disk == DRBD_D_OUTDATED &&
 		    (pd->state.disk == DRBD_D_UP_TO_DATE ||
 		     (primary && (pd->uuids.flags & DRBD_UUID_FLAG_STABLE ||

@@ -242,7 +242,6 @@ static int drbd_adm_resource_options(struct drbd_cmd *cmd,
 {
 	struct drbd_resource *res = cmd->resource;
 	struct drbd_res_opts *opts __free(kfree) = kmalloc_obj(*opts, GFP_NOIO);
-	struct drbd_change chg;
 	int rv;
 
 	if (!opts)
@@ -260,10 +259,7 @@ static int drbd_adm_resource_options(struct drbd_cmd *cmd,
 		return rv;
 	scoped_guard(spinlock_irq, &res->st.lock)
 		res->opts = *opts;
-	drbd_change_begin(&chg, &res->st,
-			  DRBD_CHG_HARD | DRBD_CHG_FORCE_RECALC);
-	chg.cause = "resource-options";
-	drbd_change_end(&chg);
+	drbd_states_recalc(&res->st, "resource-options");
 	drbd_cpus_changed(res);
 	return DRBD_NO_ERROR;
 }
@@ -496,6 +492,7 @@ static void drbd_announce_new_volume(struct drbd_device *dev)
 			continue;
 		if (!drbd_send_sync_param(pd))
 			drbd_send_volume(pd);
+		WRITE_ONCE(dev->added_at, jiffies);
 		drbd_peer_device_put(pd);
 	}
 }
@@ -628,6 +625,9 @@ static int delete_device(struct drbd_cmd *cmd, struct drbd_device *dev)
 	guard(mutex)(&res->conf);
 	drbd_notify_object(res, dev, NULL, DRBD_EVENT_DESTROY);
 	drbd_device_unregister(dev);
+	/* I/O may have been suspended for this volume alone. */
+	if (!xa_empty(&res->devices))
+		drbd_states_recalc(&res->st, own.cause);
 	return DRBD_NO_ERROR;
 }
 
@@ -1098,7 +1098,6 @@ static int drbd_adm_forget_peer(struct drbd_cmd *cmd, u32 peer_node_id)
 {
 	struct drbd_resource *res = cmd->resource;
 	struct drbd_device *dev;
-	struct drbd_change chg;
 	int err = 0;
 
 	CLASS(drbd_admin, admin)(cmd, res);
@@ -1111,10 +1110,7 @@ static int drbd_adm_forget_peer(struct drbd_cmd *cmd, u32 peer_node_id)
 	drbd_for_each_device(res, dev)
 		err = err ?: drbd_volume_forget_peer(dev, peer_node_id, 0);
 	/* With one voter less, there may be quorum. */
-	drbd_change_begin(&chg, &res->st,
-			  DRBD_CHG_HARD | DRBD_CHG_FORCE_RECALC);
-	chg.cause = "forget-peer";
-	drbd_change_end(&chg);
+	drbd_states_recalc(&res->st, "forget-peer");
 	if (err == -EINVAL)
 		return DRBD_ERR_INVALID_PEER_NODE_ID;
 	return err ? DRBD_ERR_IO_MD_DISK : DRBD_NO_ERROR;

@@ -768,7 +768,7 @@ bool drbd_flush_peer_reached(struct drbd_peer_device *pd,
 	}
 	if (!again || pd->dev->flush.sequence == FLUSH_UNSENT)
 		return false;
-	pd->dev->flush.sequence = FLUSH_UNSENT;
+	pd->dev->flush.sequence = ++res->flush_sequence;
 	return true;
 }
 
@@ -805,21 +805,14 @@ static bool drbd_flush_awaited(struct drbd_resource *res, int primary)
 	return false;
 }
 
-/*
- * Send P_FLUSH_REQUESTS for a new round of @dev. An answer also covers the
- * rounds with lower numbers. So a round only gets its number now, or the packet
- * for another volume could cover it ahead of its P_ENABLE_REPLICATION.
- */
-void drbd_flush_send(struct drbd_device *dev)
+/* Send P_FLUSH_REQUESTS for all rounds that have a number. */
+void drbd_flush_send(struct drbd_resource *res)
 {
-	struct drbd_resource *res = dev->res;
 	struct drbd_connection *conn;
 	union drbd_wire_body body = {};
 	bool ask;
 	int c;
 
-	scoped_guard(spinlock_irq, &res->st.lock)
-		dev->flush.sequence = ++res->flush_sequence;
 	drbd_for_each_connection(res, conn) {
 		spin_lock_irq(&res->st.lock);
 		c = drbd_states_conn(&res->st, conn->node_id);
@@ -833,6 +826,18 @@ void drbd_flush_send(struct drbd_device *dev)
 			drbd_send_packet(conn, DRBD_P_FLUSH_REQUESTS,
 					 DRBD_NO_VOLUME, &body, NULL, 0);
 	}
+}
+
+/*
+ * Send the round that a state change has begun. An answer also covers the
+ * rounds with lower numbers. So this one only gets its number now, or the packet
+ * for another could cover it ahead of its P_ENABLE_REPLICATION.
+ */
+void drbd_flush_send_round(struct drbd_device *dev)
+{
+	scoped_guard(spinlock_irq, &dev->res->st.lock)
+		dev->flush.sequence = ++dev->res->flush_sequence;
+	drbd_flush_send(dev->res);
 }
 
 /* Handle P_FLUSH_REQUESTS or P_FLUSH_REQUESTS_ACK. */
@@ -1179,6 +1184,7 @@ int drbd_got_peers_in_sync(struct drbd_connection *conn, int volume,
 	struct drbd_peer_device *from, *pd;
 	const struct drbd_uuid_slot *slot;
 	u32 slots = 0;
+	bool cleared;
 	int node;
 
 	lockdep_assert_held(&conn->res->st.lock);
@@ -1217,9 +1223,12 @@ int drbd_got_peers_in_sync(struct drbd_connection *conn, int volume,
 	/* If we have bits for the sender, its view is stale. */
 	if (drbd_oos_test_range(dev, conn->node_id, body->sector, body->size))
 		slots = 0;
-	if (drbd_oos_update(dev, 0, slots, body->sector, body->size).cleared ||
-	    from->resync.was_source)
+	cleared = drbd_oos_update(dev, 0, slots, body->sector, body->size).cleared;
+	if (cleared || from->resync.was_source)
 		drbd_in_sync_report(dev, conn->node_id, &range);
+	/* Have the bitmap written, so that a crash does not undo the progress. */
+	if (cleared)
+		drbd_resync_kick(from, 2 * MSEC_PER_SEC);
 	return 0;
 }
 

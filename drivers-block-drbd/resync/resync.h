@@ -104,7 +104,8 @@ bool drbd_flush_peer_reached(struct drbd_peer_device *pd,
 			     const struct drbd_uuid_env *env,
 			     unsigned long primaries);
 void drbd_flush_source_lost_primary(struct drbd_peer_device *pd, int primary);
-void drbd_flush_send(struct drbd_device *dev);
+void drbd_flush_send(struct drbd_resource *res);
+void drbd_flush_send_round(struct drbd_device *dev);
 int drbd_got_flush_packet(struct drbd_connection *conn,
 			  struct drbd_peer_device *pd, struct drbd_packet *p);
 void drbd_flush_down(struct drbd_connection *conn);
@@ -281,6 +282,7 @@ void drbd_rs_unpark(struct drbd_resource *res, int node, bool lost);
 
 /* verify.c */
 void drbd_ov_begin(struct drbd_peer_device *pd, bool source, u64 start);
+bool drbd_ov_can_abort(struct drbd_peer_device *pd);
 void drbd_ov_end(struct drbd_peer_device *pd);
 void drbd_ov_lost(struct drbd_peer_device *pd);
 void drbd_ov_work(struct drbd_peer_device *pd, bool due);

@@ -54,6 +54,7 @@ void drbd_ov_begin(struct drbd_peer_device *pd, bool source, u64 start)
 		drbd_verify_start_source(&ov->v, ov->to,
 					 pd->conn->link.version);
 	ov->running = true;
+	ov->yield = false;
 	ov->over = false;
 	drbd_progress_start(&pd->resync.progress, ov->v.left,
 			    drbd_resync_now_ms());
@@ -124,6 +125,15 @@ static void drbd_ov_make_requests(struct drbd_peer_device *pd)
 	       drbd_ov_send_next_request(pd))
 		done++;
 	spin_lock_irq(&st->lock);
+	/* A DRBD 9.3 peer only notices the stop if both disks are UpToDate. */
+	if (ov->running && ov->yield &&
+	    drbd_req_disk(pd->dev) == DRBD_D_UP_TO_DATE &&
+	    pd->state.disk == DRBD_D_UP_TO_DATE) {
+		drbd_warn(pd, "stopping online verify at sector %llu for a resync\n",
+			  ov->v.position);
+		ov->v.stop = ov->v.position;
+		ov->yield = false;
+	}
 	/* The stop sector may have been lowered to one that we have passed. */
 	if (ov->running && !ov->outstanding &&
 	    ov->v.position >= min(ov->v.stop, ov->v.capacity))
@@ -149,6 +159,42 @@ void drbd_ov_done(struct drbd_peer_device *pd)
 	drbd_alert(pd, "Online verify found %llu %uk blocks out of sync!\n",
 		   bits, 1U << (pd->dev->bm.layout.shift - 10));
 	drbd_helper_call_async(res, pd->dev, pd->conn, "out-of-sync");
+}
+
+/* Are there bits for the peer, and all from a verify? A reconnect drops those. */
+static bool drbd_ov_has_findings(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	int slot = dev->uuids.slots[pd->conn->node_id].bitmap_index;
+
+	guard(spinlock)(&dev->bm_lock);
+	return dev->bm.verified & drbd_bm_slot_mask(slot) &&
+	       drbd_bm_weight(&dev->bm, slot);
+}
+
+/*
+ * A verify can take hours, and no resync can start meanwhile. May we reconnect
+ * to abort it? Not on a link of the Primary, or while there is none and the two
+ * may have to take over: that could cost quorum, or get the peer fenced.
+ */
+bool drbd_ov_can_abort(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	int c = drbd_states_conn(st, pd->conn->node_id);
+	struct drbd_peer_device *other;
+	unsigned long volume;
+
+	lockdep_assert_held(&st->lock);
+
+	if (!drbd_repl_is_verify(drbd_pd_repl(pd)) ||
+	    st->s.old.role == DRBD_ROLE_PRIMARY ||
+	    st->s.conn[c].old.peer_role == DRBD_ROLE_PRIMARY)
+		return false;
+	xa_for_each(&pd->conn->peer_devices, volume, other) {
+		if (other != pd && drbd_ov_has_findings(other))
+			return false;
+	}
+	return drbd_state_peer_is_primary(&st->s);
 }
 
 /* The verify part of the resync work. @due: it is time for more requests. */

@@ -698,3 +698,13 @@ enum drbd_rv drbd_change_end(struct drbd_change *chg)
 {
 	return drbd_change_commit(chg, drbd_change_check(chg));
 }
+
+/* Apply the rules again after a change of their inputs, such as an option. */
+void drbd_states_recalc(struct drbd_states *st, const char *cause)
+{
+	struct drbd_change chg;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_HARD | DRBD_CHG_FORCE_RECALC);
+	chg.cause = cause;
+	drbd_change_end(&chg);
+}

@@ -97,6 +97,7 @@ int drbd_states_add_conn(struct drbd_states *st, int node_id);
 void drbd_states_del_conn(struct drbd_states *st, int node_id);
 int drbd_states_add_dev(struct drbd_states *st, int volume);
 void drbd_states_del_dev(struct drbd_states *st, int volume);
+void drbd_states_recalc(struct drbd_states *st, const char *cause);
 void drbd_states_flush(struct drbd_states *st);
 bool drbd_states_queue(struct drbd_states *st, struct kthread_work *work);
 void drbd_states_work_done(struct drbd_states *st);

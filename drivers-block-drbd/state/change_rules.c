@@ -453,8 +453,8 @@ static bool misses_writes(const struct rule_ctx *at)
 		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
 
 		if (c == at->c || pd->new.disk != DRBD_D_UP_TO_DATE ||
-		    pd->new.repl != DRBD_R_ESTABLISHED ||
-		    pd->old.repl != DRBD_R_ESTABLISHED)
+		    !drbd_repl_is_steady(pd->new.repl) ||
+		    !drbd_repl_is_steady(pd->old.repl))
 			continue;
 		if (!drbd_uuid_equal(pd->current_uuid, at->dev->current_uuid) ||
 		    (at->s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY &&
@@ -476,7 +476,7 @@ static void upgrade_outdated_disk(const struct rule_ctx *at)
 {
 	const struct drbd_state_pd *pd = at->pd;
 
-	if (pd->new.repl == DRBD_R_ESTABLISHED &&
+	if (drbd_repl_is_steady(pd->new.repl) &&
 	    at->dev->new.disk == DRBD_D_OUTDATED && !primary_differs(at) &&
 	    !misses_writes(at) && !drbd_state_needs_resync(at->s, at->d) &&
 	    (pd->new.disk == DRBD_D_UP_TO_DATE ||
@@ -961,6 +961,8 @@ static bool no_write_missed(const struct drbd_state_vector *s, unsigned int d)
 {
 	const struct drbd_state_pd *pd;
 
+	if (s->dev[d].unwritten)
+		return true;
 	drbd_state_for_each_pd(s, d, pd) {
 		if (pd->oos_bits && !s->unwritten)
 			return false;

@@ -392,7 +392,7 @@ enum drbd_rule {
 	DRBD_RULE_HISTORY_PEER,
 	/* the peer's current UUID is in the local history */
 	DRBD_RULE_HISTORY_SELF,
-	DRBD_RULE_BITMAP_BOTH,	/* both have the same bitmap UUID */
+	DRBD_RULE_BITMAP_BOTH,	/* the bitmap UUIDs show a split brain */
 	DRBD_RULE_HISTORY_BOTH,	/* at most the histories match */
 	/* who has more of a lost Primary's writes, by bits or by dagtags */
 	DRBD_RULE_RECONCILE_BITMAP,

@@ -266,6 +266,7 @@ struct drbd_online_verify {
 	bool running;		/* a verify is in progress */
 	/* we are the source and the peer knows it, so requests may be sent */
 	bool asking;
+	bool yield;		/* a resync waits for the end */
 	bool over;		/* no more requests will follow */
 };
 

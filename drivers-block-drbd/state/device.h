@@ -106,6 +106,7 @@ struct drbd_read_counters {
  *	that peer returns without @winner_uuid. [S]
  * @works: state changes whose deferred effects still need @backing [S]
  * @openers: open count; written under &drbd_resource.open and [S]
+ * @has_written: a write to it has ever entered the transfer log [S]
  * @writable: opened for writing, or written to, since @openers was last zero;
  *   ->release() is not told the open mode [S]
  * @closing: drbd_wait_barrier_acks() is waiting
@@ -189,6 +190,7 @@ struct drbd_read_counters {
  * @raised: peers last reported as Outdated that have since connected to a
  *   diskless Primary, which may have made them UpToDate [S]
  * @raised_until: until then, in jiffies, their P_STATE can be in transit [S]
+ * @added_at: when new-minor told the connected peers of it, in jiffies
  * @partial: by node id, the bitmap UUID for which drbd_bm_mark_partial_nodes()
  *   has last marked its slot [S]
  * @suspended: nesting count of internal suspensions, which block admission [S]
@@ -242,6 +244,7 @@ struct drbd_device {
 	u64 discarded_for;
 	unsigned int works;
 	unsigned int openers;
+	bool has_written;
 	bool writable;
 	bool closing;
 	bool block_size_fixed;
@@ -306,6 +309,7 @@ struct drbd_device {
 	u64 blank;
 	u64 raised;
 	u64 raised_until;
+	unsigned long added_at;
 	u64 partial[DRBD_NODES];
 	unsigned int suspended;
 	u64 read_left;

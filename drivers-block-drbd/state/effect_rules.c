@@ -150,8 +150,8 @@ static bool lost_sync_target(const struct drbd_state_pd *pd, int protocol)
  */
 static bool peer_passed_on_error(const struct drbd_state_pd *pd)
 {
-	return pd->old.repl == DRBD_R_ESTABLISHED && !pd->is_target &&
-	       pd->new.repl == DRBD_R_ESTABLISHED &&
+	return drbd_repl_is_steady(pd->old.repl) && !pd->is_target &&
+	       drbd_repl_is_steady(pd->new.repl) &&
 	       pd->old.disk == DRBD_D_UP_TO_DATE &&
 	       pd->new.disk == DRBD_D_INCONSISTENT && !pd->new.resync_susp_peer;
 }

@@ -217,6 +217,12 @@ bool drbd_repl_is_verify(enum drbd_repl repl)
 	return repl == DRBD_R_VERIFY_S || repl == DRBD_R_VERIFY_T;
 }
 
+/* Connected, with no resync. An online verify does not affect replication. */
+bool drbd_repl_is_steady(enum drbd_repl repl)
+{
+	return repl == DRBD_R_ESTABLISHED || drbd_repl_is_verify(repl);
+}
+
 bool drbd_state_susp_fen(const struct drbd_state_vector *s,
 			 enum drbd_state_when when)
 {
@@ -943,7 +949,7 @@ bool drbd_state_upgrade_is_stale(const struct drbd_state_vector *s,
 	       s->dev[d].old.disk >= DRBD_D_INCONSISTENT &&
 	       drbd_state_has_good_data(s, d, DRBD_OLD) &&
 	       !drbd_state_conn_is_84(&s->conn[c]) &&
-	       pd->old.repl == DRBD_R_ESTABLISHED &&
+	       drbd_repl_is_steady(pd->old.repl) &&
 	       (pd->old.disk == DRBD_D_OUTDATED ||
 		pd->old.disk == DRBD_D_CONSISTENT) &&
 	       !drbd_uuid_equal(pd->current_uuid, s->dev[d].exposed_uuid);

@@ -201,6 +201,7 @@ struct drbd_state_dev {
 	bool restore_quorum;
 	bool open;
 	bool writable;		/* the device is open for writing */
+	bool unwritten;		/* no local write since new-minor */
 	bool idle;		/* there is no write in the transfer log */
 	/* writes to this volume are in flight, with the activity log off */
 	bool unlogged_writes;
@@ -322,6 +323,7 @@ bool drbd_repl_is_source(enum drbd_repl repl);
 bool drbd_repl_is_sync(enum drbd_repl repl);
 bool drbd_repl_in_resync(enum drbd_repl repl);
 bool drbd_repl_is_verify(enum drbd_repl repl);
+bool drbd_repl_is_steady(enum drbd_repl repl);
 
 bool drbd_state_susp_fen(const struct drbd_state_vector *s,
 			 enum drbd_state_when when);

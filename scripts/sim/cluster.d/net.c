@@ -443,6 +443,8 @@ static int chunk_inspect(struct pipe *p, struct chunk *c)
 			put_unaligned_be32(wire_link.features, c->data + at + size + 4);
 			put_unaligned_be32(wire_link.version, c->data + at + size + 8);
 		}
+		if (head.number == DRBD_P_RS_DATA_REPLY && head.vnr <= 0)
+			p->to->life->resynced += head.len >> SECTOR_SHIFT;
 		packet_check_role(p, &head, c->data + at + size, end);
 		packet_check_uuids(p, &head, c->data + at + size, end);
 		packet_check_flush(p, &head, c->data + at + size, end);

@@ -208,22 +208,6 @@ u64 marked_sectors(void)
 	return sum;
 }
 
-/* Sectors, from all peers */
-u64 node_received(struct node *n, int vol)
-{
-	u64 sectors = 0;
-
-	if (!n->life || !n->life->res)
-		return 0;
-	for_each_id(peer, n->peers) {
-		struct drbd_peer_device_dump dump = {};
-
-		drbd_nl_commands()->peer_device_dump(n->life->res, vol, peer - 1, &dump);
-		sectors += dump.state.received;
-	}
-	return sectors;
-}
-
 /* Send packets that are valid, but that no driver would send so often. */
 void node_flood(struct life *life, int peer, u64 times, bool state)
 {

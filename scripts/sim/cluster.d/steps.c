@@ -244,10 +244,10 @@ static void do_expect(struct step *s)
 			why = UNREST("not as expected: a peer is not UpToDate", "n%d", s->node->id);
 	if (flag(s, "diskless") && s->node->view.vol[0].disk != DRBD_D_DISKLESS)
 		why = UNREST("not as expected: not Diskless", "n%d", s->node->id);
-	if (flag(s, "partial") && node_received(s->node, 0) >= world.sectors[0])
+	if (flag(s, "partial") && s->node->life && s->node->life->resynced >= world.sectors[0])
 		why = UNREST("not as expected: a full resync", "n%d", s->node->id);
-	if (flag(s, "once") && node_received(s->node, 0) > world.sectors[0] * 5 / 4)
-		why = UNREST("not as expected: resynced twice", "n%d has received %llu sectors", s->node->id, node_received(s->node, 0));
+	if (flag(s, "once") && s->node->life && s->node->life->resynced > world.sectors[0] * 5 / 4)
+		why = UNREST("not as expected: resynced twice", "n%d has received %llu sectors", s->node->id, s->node->life->resynced);
 	if (flag(s, "marked") && !has_bits(s->node))
 		why = UNREST("not as expected: no bits are set", "n%d", s->node->id);
 	if (flag(s, "alg") && !node_has_verify_alg(s->node))

@@ -117,6 +117,7 @@ struct life {
 	struct mutex open_lock;
 	struct block_device *open[VOLUMES];
 	int ios, peeks, closing;
+	u64 resynced;			/* sectors of volume 0 that were sent to it in resyncs */
 	int tenure;			/* changes with the role */
 	bool failed;			/* a request has, in this tenure */
 	bool stalled;			/* a request has taken more than 300 ms */
@@ -278,7 +279,6 @@ void node_crash(struct node *n);
 void node_up(struct life *life, void *unused);
 void node_down(struct life *life, void *unused);
 int node_attach(struct life *life, int vol, bool discard);
-u64 node_received(struct node *n, int vol);
 bool node_resync_pending(struct node *n, int vol, int peer);
 void node_flood(struct life *life, int peer, u64 times, bool state);
 bool node_has_verify_alg(struct node *n);
