@@ -79,6 +79,8 @@ static const struct hs_row rows[] = {
 	/* bitmaps */
 	{ "full sync", "C=a H=b", "C=b", GO, "SS", WFS, DRBD_BITMAP_SET },
 	{ "full sync, target", "C=b", "C=a H=b", GO, "TS", WFT, DRBD_BITMAP_SET },
+	{ "full sync, old source", "C=b", "C=a B=c H=b", GO, "TS", WFT, DRBD_BITMAP_SET,
+		.proto = 123 },
 	{ "full sync, no data there", "C=a", "C=JC", GO, "SS", WFS, DRBD_BITMAP_SET },
 	{ "full sync, no data here", "C=JC", "C=a", GO, "TS", WFT, DRBD_BITMAP_SET_ALL },
 	{ "third slot", "C=a n4=b", "C=b", GO, "SC(4)", WFS, DRBD_BITMAP_COPY },
