@@ -136,7 +136,7 @@ class Cluster:
     def parallel(self, function, nodes=None):
         """function(node) for each node, at the same time; a list of results."""
         nodes = list(self.nodes if nodes is None else nodes)
-        with concurrent.futures.ThreadPoolExecutor(len(nodes)) as pool:
+        with concurrent.futures.ThreadPoolExecutor(len(nodes) or 1) as pool:
             return list(pool.map(function, nodes))
 
     # -- network ---------------------------------------------------------------------------------

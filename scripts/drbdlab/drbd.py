@@ -90,9 +90,15 @@ class Resource:
                               self.members if nodes is None else nodes)
 
     def down(self, nodes=None):
-        """drbdadm down."""
-        self.cluster.parallel(lambda node: node.sh(f"drbdadm down {self.name}"),
-                              self.members if nodes is None else nodes)
+        """drbdadm down. A Primary without good data of its own goes first, as it would refuse to let its last disk go."""
+        def needs_a_peer(node):
+            roles, _, disks = self.states(node)
+            return any(r.startswith("Primary") for r in roles) and not all(d.startswith("UpToDate") for d in disks)
+
+        nodes = list(self.members if nodes is None else nodes)
+        first = [node for node, needs in zip(nodes, self.cluster.parallel(needs_a_peer, nodes)) if needs]
+        for group in (first, [node for node in nodes if node not in first]):
+            self.cluster.parallel(lambda node: node.sh(f"drbdadm down {self.name}"), group)
 
     def reconnect(self, node):
         """drbdadm connect, after a disconnect: that waits only a second for the end of the connections."""
