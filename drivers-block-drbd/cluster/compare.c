@@ -131,6 +131,9 @@ static void drbd_handshake_handle_notices(struct drbd_peer_device *pd,
 	if (notices & DRBD_HS_STALE_PEER &&
 	    !drbd_handshake_log_suppressed(pd->conn))
 		drbd_warn(pd, "an absent node has newer data; not making up a quorum\n");
+	if (notices & DRBD_HS_PEER_IS_TARGET &&
+	    !drbd_handshake_log_suppressed(pd->conn))
+		drbd_info(pd, "peer is a sync target; waiting for a connection to its source\n");
 	if (notices & DRBD_HS_SPLIT_BRAIN)
 		drbd_err(pd, "split brain, not resolved: disconnecting\n");
 	drbd_run_handshake_helpers(pd, notices);

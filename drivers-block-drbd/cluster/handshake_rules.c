@@ -652,8 +652,12 @@ static void handshake_decide(const struct drbd_handshake *h,
 	if (r->outdate || would_lose_last_disk(h, &r->d) ||
 	    would_outdate_newer_data(h, r->d.strategy) ||
 	    primary_would_switch_data(h, r->d.strategy) ||
-	    would_follow_fork(h, r) || would_follow_target(h, r->d.strategy))
+	    would_follow_fork(h, r))
 		r->d.strategy = DRBD_RETRY_CONNECT;
+	if (would_follow_target(h, r->d.strategy)) {
+		r->notices |= DRBD_HS_PEER_IS_TARGET;
+		r->d.strategy = DRBD_RETRY_CONNECT;
+	}
 }
 
 /* The peer runs the rules of DRBD 8.4, and our result has to mirror its own. */

@@ -18,6 +18,7 @@
 #define DRBD_HS_NO_SOURCE		BIT(7)	/* 8.4: both Inconsistent */
 #define DRBD_HS_MAYBE_UNUSED		BIT(8)	/* a generation may be empty */
 #define DRBD_HS_STALE_PEER		BIT(9)	/* it must not gain quorum */
+#define DRBD_HS_PEER_IS_TARGET		BIT(10)	/* try its source first */
 
 /* Result of the demotion that an earlier pass of the handshake asked for */
 enum drbd_demotion {

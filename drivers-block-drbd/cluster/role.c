@@ -99,14 +99,17 @@ static unsigned int drbd_max_ping_ms(struct drbd_resource *res)
 	return 100 * longest;
 }
 
+static unsigned long drbd_promote_timeout(struct drbd_resource *res)
+{
+	return msecs_to_jiffies(100 * READ_ONCE(res->opts.auto_promote_timeout) +
+				drbd_max_ping_ms(res));
+}
+
 static void drbd_promote_wait_settled(struct drbd_resource *res)
 {
-	unsigned int ms = 100 * READ_ONCE(res->opts.auto_promote_timeout) +
-			  drbd_max_ping_ms(res);
-
 	wait_event_interruptible_timeout(res->st.wait,
 					 drbd_promote_state_settled(res),
-					 msecs_to_jiffies(ms));
+					 drbd_promote_timeout(res));
 }
 
 static unsigned int drbd_count_up_to_date(struct drbd_resource *res)
@@ -397,6 +400,27 @@ static void drbd_forget_revived_peers(struct drbd_resource *res)
 	}
 }
 
+/* Only a node with a Consistent disk fences. Is a resync bringing us one? */
+static bool drbd_fence_awaits_resync(struct drbd_resource *res)
+{
+	struct drbd_state_vector *s = &res->st.s;
+	bool target = false;
+	unsigned int c, d;
+
+	guard(spinlock_irq)(&res->st.lock);
+	for (d = 0; d < s->ndev; d++) {
+		if (s->dev[d].old.disk >= DRBD_D_CONSISTENT)
+			return false;
+		for (c = 0; c < s->nconn; c++) {
+			enum drbd_repl repl = drbd_state_pd(s, d, c)->old.repl;
+
+			target |= repl == DRBD_R_WF_BITMAP_T ||
+				  repl == DRBD_R_SYNC_TARGET;
+		}
+	}
+	return target;
+}
+
 /* Fence unreachable peers, and return the next step. */
 static enum drbd_role_step drbd_role_fence_peers(struct drbd_resource *res,
 						 struct drbd_role_change *role,
@@ -408,6 +432,11 @@ static enum drbd_role_step drbd_role_fence_peers(struct drbd_resource *res,
 	struct drbd_connection *conn;
 	enum drbd_role_step step;
 
+	/* After the loss of a Primary, that resync is usually short. */
+	if (!unknown)
+		wait_event_interruptible_timeout(res->st.wait,
+						 !drbd_fence_awaits_resync(res),
+						 drbd_promote_timeout(res));
 	drbd_for_each_connection(res, conn) {
 		if (!drbd_fence_wanted(conn, unknown))
 			continue;
