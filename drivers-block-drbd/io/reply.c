@@ -646,7 +646,7 @@ bool drbd_waits_for_other_peer(struct drbd_connection *conn)
 }
 
 /* In jiffies; 0 for no limit */
-static u64 drbd_net_timeout(struct drbd_connection *conn)
+u64 drbd_net_timeout(struct drbd_connection *conn)
 {
 	return div_u64((u64)conn->conf.timeout * conn->conf.ko_count * HZ, 10);
 }
@@ -738,6 +738,36 @@ static bool drbd_outdating_timeout_check(struct drbd_connection *conn)
 	if (expired && drbd_conn_cstate(conn) == DRBD_C_CONNECTED) {
 		drbd_warn(conn, "failed to store the local disk state within %u.%u s\n",
 			  tenths / 10, tenths % 10);
+		drbd_conn_lost(conn, DRBD_C_TIMEOUT);
+	}
+	return watch;
+}
+
+/*
+ * A node that waits for a hung disk in drbd_md_sync() still answers pings, but
+ * stops voting, and so blocks all cluster-wide changes. Let a Secondary leave.
+ * Returns true if the connection needs to be checked again.
+ */
+static bool drbd_md_timeout_check(struct drbd_connection *conn)
+{
+	struct drbd_states *st = &conn->res->st;
+	u64 limit = drbd_net_timeout(conn);
+	bool watch = false, hung = false;
+	struct drbd_device *dev;
+
+	drbd_for_each_device(conn->res, dev) {
+		if (!atomic_read(&dev->md_waiters))
+			continue;
+		watch = true;
+		guard(spinlock_irq)(&st->lock);
+		hung |= limit && dev->backing &&
+			st->s.old.role == DRBD_ROLE_SECONDARY &&
+			drbd_backing_stalled(dev->backing, limit);
+	}
+	if (hung && drbd_conn_cstate(conn) == DRBD_C_CONNECTED) {
+		drbd_warn(conn, "local backing device completed no I/O within %u.%u s x %u (timeout x ko-count)\n",
+			  conn->conf.timeout / 10, conn->conf.timeout % 10,
+			  conn->conf.ko_count);
 		drbd_conn_lost(conn, DRBD_C_TIMEOUT);
 	}
 	return watch;
@@ -858,6 +888,7 @@ void drbd_timeout_work(struct work_struct *work)
 			drbd_conn_lost(conn, DRBD_C_TIMEOUT);
 		more |= drbd_target_timeout_check(conn);
 		more |= drbd_outdating_timeout_check(conn);
+		more |= drbd_md_timeout_check(conn);
 	}
 	drbd_for_each_device(res, dev) {
 		if (!drbd_req_abort(dev))

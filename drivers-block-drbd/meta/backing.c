@@ -52,7 +52,8 @@ static void drbd_md_io_start(struct drbd_backing *backing,
 {
 	spin_lock_irq(&backing->wait.lock);
 	++*pending;
-	backing->in_flight++;
+	if (!backing->in_flight++)
+		backing->progress = get_jiffies_64();
 	spin_unlock_irq(&backing->wait.lock);
 }
 
@@ -65,6 +66,7 @@ static void drbd_md_io_end(struct drbd_backing *backing, unsigned int *pending)
 	/* Pairs with drbd_md_io_done(). */
 	smp_store_release(pending, *pending - 1);
 	backing->in_flight--;
+	backing->progress = get_jiffies_64();
 	wake_up_all_locked(&backing->wait);
 	spin_unlock_irqrestore(&backing->wait.lock, flags);
 }
@@ -159,7 +161,8 @@ bool drbd_tracked_io_begin(struct drbd_backing *backing,
 	ok = !backing->fail_tracked;
 	if (ok) {
 		list_add_tail(&io->entry, &backing->tracked);
-		backing->in_flight++;
+		if (!backing->in_flight++)
+			backing->progress = io->submitted;
 	}
 	spin_unlock_irq(&backing->wait.lock);
 	if (!ok)
@@ -180,6 +183,7 @@ bool drbd_tracked_io_end(struct drbd_backing *backing,
 	spin_lock_irqsave(&backing->wait.lock, flags);
 	pending = !list_empty(&io->entry);
 	list_del(&io->entry);
+	backing->progress = get_jiffies_64();
 	if (!--backing->in_flight)
 		wake_up_all_locked(&backing->wait);
 	spin_unlock_irqrestore(&backing->wait.lock, flags);
@@ -195,6 +199,14 @@ u64 drbd_tracked_io_oldest(struct drbd_backing *backing)
 	io = list_first_entry_or_null(&backing->tracked, struct drbd_tracked_io,
 				      entry);
 	return io ? io->submitted : 0;
+}
+
+/* Has the disk had I/O, but completed none, for more than @limit jiffies? */
+bool drbd_backing_stalled(struct drbd_backing *backing, u64 limit)
+{
+	guard(spinlock_irqsave)(&backing->wait.lock);
+	return backing->in_flight &&
+	       time_after64(get_jiffies_64(), backing->progress + limit);
 }
 
 static void drbd_tracked_io_fail_work(struct work_struct *work)

@@ -108,9 +108,10 @@ struct drbd_backing {
 	unsigned long timeout;	/* disk-timeout in jiffies; 0 for none */
 	bool interruptible;	/* a signal aborts; during the attach */
 	bool aborted;		/* all further metadata I/O fails */
-	/* woken on completion; its lock protects the next three members */
+	/* woken on completion; its lock protects the next four members */
 	wait_queue_head_t wait;
 	unsigned int in_flight;	/* metadata and tracked I/Os in flight */
+	u64 progress;		/* jiffies when one ended, or the first began */
 	struct list_head tracked;	/* drbd_tracked_io, oldest first */
 	bool fail_tracked;	/* refuse new tracked I/O */
 	/* fails all of @tracked, after the disk state has changed */
@@ -143,6 +144,7 @@ bool drbd_tracked_io_begin(struct drbd_backing *backing,
 bool drbd_tracked_io_end(struct drbd_backing *backing,
 			 struct drbd_tracked_io *io);
 u64 drbd_tracked_io_oldest(struct drbd_backing *backing);
+bool drbd_backing_stalled(struct drbd_backing *backing, u64 limit);
 
 int drbd_md_read(struct drbd_backing *backing, u64 sector);
 int drbd_md_flush(struct drbd_backing *backing);

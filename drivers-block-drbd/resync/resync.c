@@ -280,6 +280,7 @@ static void drbd_resync_work(struct work_struct *work)
 	drbd_resync_check_drained(pd);
 	drbd_rs_release_delayed(pd);
 	drbd_rs_expire_parked(pd);
+	drbd_rs_timeout_check(pd);
 	spin_lock_irq(&st->lock);
 	target = drbd_resync_repl(pd) == DRBD_R_SYNC_TARGET;
 	due = time_after_eq(jiffies, r->tick_due);

@@ -216,6 +216,7 @@ void drbd_rs_free_unused(struct drbd_rs *rs);
 void drbd_rs_add(struct drbd_rs *rs, struct drbd_peer_device *pd,
 		 enum drbd_interval_kind kind, u64 sector, u32 bytes, u64 id);
 void drbd_rs_set_pending(struct drbd_rs *rs, bool pending);
+void drbd_rs_timeout_check(struct drbd_peer_device *pd);
 void drbd_rs_put(struct drbd_rs *rs);
 void drbd_rs_remove(struct drbd_rs *rs);
 struct drbd_rs *drbd_rs_find(struct drbd_peer_device *pd,

@@ -162,13 +162,89 @@ void drbd_rs_add(struct drbd_rs *rs, struct drbd_peer_device *pd,
 	pd->dev->requests++;
 }
 
-/* Account whether @rs waits for the peer, for the statistics. */
+/* Account whether @rs waits for the peer. */
 void drbd_rs_set_pending(struct drbd_rs *rs, bool pending)
 {
 	lockdep_assert_held(&rs->pd->dev->res->st.lock);
 
+	if (pending ? !rs->pd->resync.pending : rs->pending) {
+		rs->pd->resync.stalled_since = get_jiffies_64();
+		drbd_resync_kick(rs->pd, MSEC_PER_SEC);
+	}
 	rs->pd->resync.pending += pending - rs->pending;
 	rs->pending = pending;
+}
+
+/* Does a write wait for one of @requests, and that for the peer? */
+static bool drbd_rs_blocks_write(struct list_head *requests)
+{
+	struct drbd_interval *iv = NULL;
+	struct drbd_rs *rs;
+
+	list_for_each_entry(rs, requests, entry) {
+		if (!rs->pending || rs->iv.waiting)
+			continue;
+		while ((iv = drbd_interval_next(rs->pd->dev, rs->iv.first,
+						rs->bytes, iv))) {
+			if (iv->waiting &&
+			    (iv->st.kind == DRBD_INTERVAL_LOCAL_WRITE ||
+			     iv->st.kind == DRBD_INTERVAL_PEER_WRITE) &&
+			    drbd_interval_conflict(&iv->st, &rs->iv.st, false) ==
+			    DRBD_CONFLICT_WAIT)
+				return true;
+		}
+	}
+	return false;
+}
+
+/* Would writes make progress if the peer were disconnected? */
+static bool drbd_rs_peer_blocks_writes(struct drbd_peer_device *pd)
+{
+	const struct drbd_io_state *io = drbd_io_state(pd->dev);
+	struct drbd_resync *r = &pd->resync;
+
+	if (!pd->dev->intervals_waiting || io->suspended ||
+	    pd->state.role == DRBD_ROLE_PRIMARY ||
+	    drbd_waits_for_other_peer(pd->conn))
+		return false;
+	/* Keep the last UpToDate disk. */
+	if (io->disk != DRBD_D_UP_TO_DATE &&
+	    ~io->stale == drbd_node_mask(pd->conn->node_id))
+		return false;
+	return drbd_rs_blocks_write(&r->sources) ||
+	       drbd_rs_blocks_write(&r->targets) ||
+	       drbd_rs_blocks_write(&r->verify.requests);
+}
+
+/*
+ * Drop a peer that has stopped answering resync requests which block a write.
+ * A Secondary does so in half the time, before the Primary blames it for the
+ * delay. Runs in the resync work.
+ */
+void drbd_rs_timeout_check(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	u64 limit = drbd_net_timeout(pd->conn);
+	struct drbd_resync *r = &pd->resync;
+
+	scoped_guard(spinlock_irq, &st->lock) {
+		u64 now = get_jiffies_64();
+
+		if (!r->pending || !pd->conn->out.up)
+			return;
+		drbd_resync_kick(pd, MSEC_PER_SEC);
+		if (now - r->stalled_since < HZ)
+			return;
+		if (!limit || !drbd_rs_peer_blocks_writes(pd))
+			r->stalled_since = now;
+		if (st->s.old.role == DRBD_ROLE_SECONDARY)
+			limit /= 2;
+		if (now - r->stalled_since <= limit)
+			return;
+	}
+	drbd_warn(pd, "failed to finish a resync request within %llu ms, which blocks a write\n",
+		  jiffies64_to_msecs(limit));
+	drbd_conn_lost(pd->conn, DRBD_C_TIMEOUT);
 }
 
 void drbd_rs_put(struct drbd_rs *rs)

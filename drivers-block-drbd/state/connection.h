@@ -337,6 +337,7 @@ struct drbd_resync {
 	unsigned int outstanding; /* number of unfinished @targets */
 	/* number of requests that wait for a reply or ack from the peer */
 	unsigned int pending;
+	u64 stalled_since;	/* see drbd_rs_timeout_check(); in jiffies */
 	/* sectors requested (target) or sent (source), and not yet answered */
 	u32 in_flight;
 	u32 answered;		/* sectors answered since the last tick */
