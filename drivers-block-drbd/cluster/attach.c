@@ -156,6 +156,7 @@ static int drbd_attach_open_backing(struct drbd_attach_ctx *a)
 	a->backing->no_flush = !a->conf.md_flushes;
 	a->backing->flush_data = drbd_disk_flushes(&a->conf);
 	a->backing->minor = a->dev->minor;
+	a->backing->watchdog = &a->dev->res->timeout_work;
 	a->backing->timeout = a->conf.disk_timeout * HZ / 10;
 	err = drbd_backing_link(a->backing, a->dev->disk);
 	if (err) {
@@ -1036,6 +1037,7 @@ int drbd_detach(struct drbd_device *dev, const struct drbd_detach_parms *parms,
 		return rv;
 	}
 	own.cause = drbd_cmd_cause(res, "detach");
+retry:
 	if (down_interruptible(&res->change))
 		return DRBD_ERR_INTR;
 	dev->conf.intentional_diskless |= parms->intentional_diskless;
@@ -1048,6 +1050,8 @@ int drbd_detach(struct drbd_device *dev, const struct drbd_detach_parms *parms,
 		rv = DRBD_SS_NOTHING_TO_DO;
 	if (rv < DRBD_SS_SUCCESS) {
 		dev->conf.intentional_diskless = intentional;
+		if (drbd_attach_should_retry(rv))
+			goto retry;
 		drbd_change_refused(res, &own, rv, cmd);
 		return rv;
 	}

@@ -261,6 +261,7 @@ static void drbd_conn_cleanup(struct drbd_connection *conn)
 	flush_work(&res->cluster.work);
 	cancel_delayed_work_sync(&conn->connect_work);
 	cancel_delayed_work_sync(&conn->probe_work);
+	atomic_long_set(&conn->vote_wait, 0);
 	flush_work(&conn->ping_work);
 	flush_work(&conn->ping_ack_work);
 	drbd_outgoing_stop(conn);
@@ -295,14 +296,11 @@ static bool drbd_conn_finish_disconnect(struct drbd_connection *conn,
 
 	if (was_up)
 		drbd_info(conn, "Connection closed\n");
-	/*
-	 * A promotion waits for drbd_reconcile_peer_lost() below. An 8.4 peer
-	 * leaves no node to notify, so call it before the "disconnected" helper
-	 * too. In 8.4 mode, that helper does not run.
-	 */
-	if (drbd_conn_is_84(conn) && !drbd_resource_is_84(conn->res))
-		drbd_reconcile_peer_lost(conn);
 	drbd_fence_on_conn_loss(conn);
+	/* A failover waits for this, and the helper may take long. */
+	drbd_reconcile_peer_lost(conn);
+	set_bit(DRBD_CONN_CLEANED_UP, &conn->flags);
+	wake_up_all(&conn->res->st.wait);
 	if (was_up)
 		drbd_helper(conn->res, NULL, conn, "disconnected");
 	if (again) {
@@ -310,7 +308,7 @@ static bool drbd_conn_finish_disconnect(struct drbd_connection *conn,
 		again = rv >= DRBD_SS_SUCCESS &&
 			drbd_conn_cstate(conn) == DRBD_C_UNCONNECTED;
 	}
-	drbd_reconcile_peer_lost(conn);
+	clear_bit(DRBD_CONN_CLEANED_UP, &conn->flags);
 	if (!again)
 		drbd_conn_set_cstate(conn, DRBD_C_STANDALONE);
 	return again;

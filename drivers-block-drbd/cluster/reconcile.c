@@ -327,7 +327,7 @@ static enum node_status drbd_node_status(struct drbd_connection *conn)
 
 	guard(spinlock_irq)(&st->lock);
 	c = drbd_states_conn(st, conn->node_id);
-	if (c < 0)
+	if (c < 0 || test_bit(DRBD_CONN_CLEANED_UP, &conn->flags))
 		return NODE_GONE;
 	cstate = st->s.conn[c].old.cstate;
 	if (cstate == DRBD_C_CONNECTED)

@@ -819,6 +819,9 @@ void drbd_resize_prepare_reply(struct drbd_resource *res, int volume,
 			local->rv = DRBD_SS_RESYNC_RUNNING;
 	}
 	spin_unlock_irq(&st->lock);
+	if (local->rv == DRBD_SS_RESYNC_RUNNING)
+		drbd_warn_ratelimited(res, "refusing to resize volume %d during a resync or verify\n",
+				      volume);
 	local->max_size = disk >= DRBD_D_NEGOTIATING ? max :
 			  DRBD_TWOPC_SIZE_UNLIMITED;
 	if (dev)

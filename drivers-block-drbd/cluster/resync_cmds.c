@@ -340,7 +340,11 @@ static int drbd_invalidate_disconnected_peer(struct drbd_cmd *cmd,
 		drbd_change_cancel(&chg);
 		return DRBD_SS_NEED_CONNECTION;
 	}
-	sp->new.disk = DRBD_D_INCONSISTENT;
+	/* The peer does not know, so fencing and quorum must not discount it. */
+	if (sp->old.disk != DRBD_D_UNKNOWN ||
+	    (pd->conn->conf.fencing_policy == DRBD_FENCING_DONT_CARE &&
+	     !st->s.quorum_on))
+		sp->new.disk = DRBD_D_INCONSISTENT;
 	rv = drbd_change_end(&chg);
 	if (rv >= DRBD_SS_SUCCESS)
 		drbd_resync_fill_bitmap(pd->dev, pd->conn->node_id);

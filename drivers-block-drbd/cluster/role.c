@@ -123,6 +123,18 @@ static unsigned int drbd_count_up_to_date(struct drbd_resource *res)
 	return n;
 }
 
+static bool drbd_all_have_good_data(struct drbd_resource *res)
+{
+	unsigned int d;
+
+	guard(spinlock_irq)(&res->st.lock);
+	for (d = 0; d < res->st.s.ndev; d++) {
+		if (!drbd_state_has_good_data(&res->st.s, d, DRBD_OLD))
+			return false;
+	}
+	return true;
+}
+
 void drbd_role_send_to_peers(struct drbd_resource *res, bool consider_resync)
 {
 	struct drbd_connection *conn;
@@ -464,7 +476,8 @@ static enum drbd_rv __drbd_set_role(struct drbd_resource *res,
 	enum drbd_role_step step;
 	enum drbd_rv rv;
 	unsigned long changes;
-	unsigned int before, after;
+	unsigned int before;
+	bool improved;
 	bool unknown;
 
 	/* Skip the ping at first: a successful vote proves the peers alive. */
@@ -481,8 +494,9 @@ static enum drbd_rv __drbd_set_role(struct drbd_resource *res,
 		if (step == DRBD_ROLE_WAIT_DISK) {
 			drbd_states_flush(&res->st);
 			drbd_promote_wait_settled(res);
-			after = drbd_count_up_to_date(res);
-			step = drbd_role_step_after_wait(role, after > before);
+			improved = drbd_count_up_to_date(res) > before ||
+				   drbd_all_have_good_data(res);
+			step = drbd_role_step_after_wait(role, improved);
 		}
 		unknown = step == DRBD_ROLE_FENCE_UNKNOWN;
 		if (step == DRBD_ROLE_FENCE || unknown)

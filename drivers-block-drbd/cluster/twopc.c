@@ -15,6 +15,7 @@
 #include <linux/sched/signal.h>
 #include <linux/slab.h>
 
+#include "../io/io.h"
 #include "../meta/meta.h"
 #include "../net/net.h"
 #include "../state/flag_rules.h"
@@ -170,6 +171,42 @@ static void drbd_volumes_twopc_ended(struct drbd_resource *res)
 	}
 }
 
+/*
+ * A peer that answers pings but never votes would block all transactions. At
+ * the end of one, add up how long each peer has kept us waiting since its last
+ * reply. It may be waiting for another node itself, so an initiator leaves it
+ * one more round to drop that one.
+ */
+static void drbd_twopc_drop_silent(struct drbd_resource *res)
+{
+	const struct drbd_twopc *tp = &res->cluster.tp;
+	const struct drbd_twopc_votes *v = &tp->votes;
+	u64 silent = v->asked & ~(v->yes | v->no | v->retry);
+	struct drbd_connection *conn;
+
+	drbd_for_each_connection(res, conn) {
+		u64 limit = drbd_net_timeout(conn);
+		unsigned long waited;
+		bool essential;
+
+		if (!limit || !(silent & drbd_node_mask(conn->node_id)) ||
+		    drbd_conn_is_84(conn) ||
+		    drbd_conn_cstate(conn) != DRBD_C_CONNECTED)
+			continue;
+		if (tp->msg.initiator == tp->me)
+			limit += READ_ONCE(res->opts.twopc_timeout) * HZ / 10;
+		waited = atomic_long_add_return(jiffies - res->cluster.asked_at,
+						&conn->vote_wait);
+		scoped_guard(spinlock_irq, &res->st.lock)
+			essential = drbd_peer_is_essential(conn);
+		if (waited <= limit || essential)
+			continue;
+		drbd_warn(conn, "failed to vote in a two-phase commit for %lu s\n",
+			  waited / HZ);
+		drbd_conn_lost(conn, DRBD_C_TIMEOUT);
+	}
+}
+
 static void drbd_twopc_run_action(struct drbd_resource *res,
 				  const struct drbd_twopc_action *a,
 				  struct twopc_followup *f)
@@ -178,6 +215,8 @@ static void drbd_twopc_run_action(struct drbd_resource *res,
 
 	switch (a->act) {
 	case DRBD_TWOPC_SEND:
+		if (a->msg.cmd == DRBD_TWOPC_PREPARE)
+			cl->asked_at = jiffies;
 		f->unsent |= drbd_twopc_send_to_nodes(res, a->nodes, &a->msg);
 		break;
 	case DRBD_TWOPC_CHECK:
@@ -241,6 +280,7 @@ static void drbd_twopc_run_action(struct drbd_resource *res,
 		drbd_twopc_finish_own(res, a->rv, false, a->ms);
 		break;
 	case DRBD_TWOPC_ENDED:
+		drbd_twopc_drop_silent(res);
 		drbd_twopc_clear_leaving(res);
 		drbd_volumes_twopc_ended(res);
 		wake_up_all(&cl->wait);
@@ -610,6 +650,7 @@ void drbd_cluster_reply(struct drbd_connection *conn,
 		return;
 	}
 	cancel_delayed_work(&conn->probe_work);
+	atomic_long_set(&conn->vote_wait, 0);
 	reply->from = conn->node_id;
 	reply->rv_84 = rv_84;
 	reply->msg = *msg;

@@ -824,9 +824,11 @@ static void twopc_end_aborted(struct drbd_twopc *tp,
 static void twopc_end_undecided(struct drbd_twopc *tp,
 				struct drbd_twopc_actions *acts)
 {
+	int repl = drbd_twopc_conn_value(&tp->msg);
+
 	if (tp->state == DRBD_TWOPC_REPLIED && tp->answer == DRBD_TWOPC_YES &&
 	    (tp->msg.resize || (tp->msg.target == tp->me &&
-	     drbd_twopc_conn_value(&tp->msg) == DRBD_R_STARTING_SYNC_S)))
+	     (repl == DRBD_R_STARTING_SYNC_S || repl == DRBD_R_STARTING_SYNC_T))))
 		twopc_add_action(acts, DRBD_TWOPC_IN_DOUBT)->msg = tp->msg;
 	twopc_end_aborted(tp, acts);
 }

@@ -246,6 +246,7 @@ void drbd_req_confirm_generation(struct drbd_device *dev);
 
 /* reply.c */
 bool drbd_waits_for_other_peer(struct drbd_connection *conn);
+bool drbd_peer_is_essential(struct drbd_connection *conn);
 u64 drbd_net_timeout(struct drbd_connection *conn);
 void drbd_disk_timeout_start(struct drbd_device *dev);
 void drbd_timeout_work(struct work_struct *work);

@@ -645,6 +645,24 @@ bool drbd_waits_for_other_peer(struct drbd_connection *conn)
 	return false;
 }
 
+/* Is the peer Primary, or does it have the only UpToDate disk of a volume? */
+bool drbd_peer_is_essential(struct drbd_connection *conn)
+{
+	struct drbd_states *st = &conn->res->st;
+	int c = drbd_states_conn(st, conn->node_id);
+	u64 others = ~drbd_node_mask(conn->node_id);
+	unsigned int d;
+
+	lockdep_assert_held(&st->lock);
+
+	for (d = 0; d < st->s.ndev; d++) {
+		if (st->s.dev[d].old.disk != DRBD_D_UP_TO_DATE &&
+		    drbd_state_stale_peers(&st->s, d) == others)
+			return true;
+	}
+	return c >= 0 && st->s.conn[c].old.peer_role == DRBD_ROLE_PRIMARY;
+}
+
 /* In jiffies; 0 for no limit */
 u64 drbd_net_timeout(struct drbd_connection *conn)
 {
@@ -686,7 +704,7 @@ static bool drbd_net_timeout_expired(struct drbd_connection *conn)
 }
 
 /*
- * Requests that wait for drbd_target_unaware() have not been sent, but get the
+ * Requests that wait for the P_STATE of a peer have not been sent, but get the
  * same time limit. Returns true if the peer needs to be checked again.
  */
 static bool drbd_target_timeout_check(struct drbd_connection *conn)
@@ -706,7 +724,7 @@ static bool drbd_target_timeout_check(struct drbd_connection *conn)
 	}
 	conn->out.unaware_since = waits ? conn->out.unaware_since ?: now : 0;
 	if (waits && limit && now - conn->out.unaware_since > limit) {
-		drbd_warn(conn, "failed to become a sync target within %u.%u s x %u (timeout x ko-count)\n",
+		drbd_warn(conn, "failed to report its new state within %u.%u s x %u (timeout x ko-count)\n",
 			  conn->conf.timeout / 10, conn->conf.timeout % 10,
 			  conn->conf.ko_count);
 		drbd_conn_lost(conn, DRBD_C_TIMEOUT);
@@ -744,33 +762,38 @@ static bool drbd_outdating_timeout_check(struct drbd_connection *conn)
 }
 
 /*
- * A node that waits for a hung disk in drbd_md_sync() still answers pings, but
- * stops voting, and so blocks all cluster-wide changes. Let a Secondary leave.
- * Returns true if the connection needs to be checked again.
+ * A node whose disk hangs still answers pings, but soon stops voting, and then
+ * blocks all cluster-wide changes. Let a Secondary leave. Returns true if the
+ * disk needs to be checked again.
  */
-static bool drbd_md_timeout_check(struct drbd_connection *conn)
+static bool drbd_hung_secondary_check(struct drbd_device *dev)
 {
-	struct drbd_states *st = &conn->res->st;
-	u64 limit = drbd_net_timeout(conn);
-	bool watch = false, hung = false;
-	struct drbd_device *dev;
+	struct drbd_resource *res = dev->res;
+	struct drbd_connection *conn;
+	u64 since;
 
-	drbd_for_each_device(conn->res, dev) {
-		if (!atomic_read(&dev->md_waiters))
-			continue;
-		watch = true;
-		guard(spinlock_irq)(&st->lock);
-		hung |= limit && dev->backing &&
-			st->s.old.role == DRBD_ROLE_SECONDARY &&
-			drbd_backing_stalled(dev->backing, limit);
+	scoped_guard(spinlock_irq, &res->st.lock) {
+		if (!dev->backing || READ_ONCE(dev->backing->fail_tracked))
+			return false;
+		since = drbd_backing_progress(dev->backing);
+		if (!since || res->st.s.old.role == DRBD_ROLE_PRIMARY)
+			return since;
 	}
-	if (hung && drbd_conn_cstate(conn) == DRBD_C_CONNECTED) {
-		drbd_warn(conn, "local backing device completed no I/O within %u.%u s x %u (timeout x ko-count)\n",
-			  conn->conf.timeout / 10, conn->conf.timeout % 10,
-			  conn->conf.ko_count);
+	drbd_for_each_connection(res, conn) {
+		u64 limit = drbd_net_timeout(conn);
+
+		/* A handshake blocks the other nodes as well. */
+		if (!limit || get_jiffies_64() - since <= limit ||
+		    !READ_ONCE(conn->out.up) ||
+		    drbd_conn_cstate(conn) < DRBD_C_CONNECTING)
+			continue;
+		drbd_warn_ratelimited(conn, "backing device of volume %d completed no I/O within %u.%u s x %u (timeout x ko-count)\n",
+				      dev->volume, conn->conf.timeout / 10,
+				      conn->conf.timeout % 10,
+				      conn->conf.ko_count);
 		drbd_conn_lost(conn, DRBD_C_TIMEOUT);
 	}
-	return watch;
+	return true;
 }
 
 /*
@@ -888,11 +911,11 @@ void drbd_timeout_work(struct work_struct *work)
 			drbd_conn_lost(conn, DRBD_C_TIMEOUT);
 		more |= drbd_target_timeout_check(conn);
 		more |= drbd_outdating_timeout_check(conn);
-		more |= drbd_md_timeout_check(conn);
 	}
 	drbd_for_each_device(res, dev) {
 		if (!drbd_req_abort(dev))
 			more |= drbd_disk_timeout_check(dev);
+		more |= drbd_hung_secondary_check(dev);
 	}
 	spin_lock_irq(&res->st.lock);
 	more |= !list_empty(&res->log);

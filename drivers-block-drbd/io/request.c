@@ -82,6 +82,17 @@ struct drbd_state_dev *drbd_req_state(struct drbd_device *dev)
 	return d < 0 ? NULL : &dev->res->st.s.dev[d];
 }
 
+/* Does a Negotiating disk wait for this peer, and could we do without it? */
+static bool drbd_negotiation_waits(const struct drbd_io_state *io, int node,
+				   const struct drbd_pd_vals *pd)
+{
+	if (pd->repl == DRBD_R_OFF || io->stale == ~drbd_node_mask(node))
+		return false;
+	return pd->disk == DRBD_D_NEGOTIATING ||
+	       (pd->disk > DRBD_D_NEGOTIATING &&
+		io->disk == DRBD_D_NEGOTIATING && pd->neg == DRBD_NEG_PENDING);
+}
+
 /*
  * Could this sync target pass for UpToDate without a write that it misses now?
  * It could after a crash, if it has our current UUID and has not reported yet
@@ -165,6 +176,9 @@ static void drbd_io_state_update(struct drbd_device *dev)
 		if (mode != DRBD_SEND_DATA &&
 		    s->old.role == DRBD_ROLE_PRIMARY &&
 		    drbd_target_unaware(dev, s->conn[c].node_id, sp))
+			io->unaware |= drbd_node_mask(s->conn[c].node_id);
+		if (s->old.role == DRBD_ROLE_PRIMARY &&
+		    drbd_negotiation_waits(io, s->conn[c].node_id, pd))
 			io->unaware |= drbd_node_mask(s->conn[c].node_id);
 	}
 	if (io->unaware) {

@@ -47,13 +47,23 @@ struct drbd_bm_batch {
 	bool cleared;		/* bits were cleared in one of the pages */
 };
 
+static void drbd_backing_count_io(struct drbd_backing *backing)
+{
+	lockdep_assert_held(&backing->wait.lock);
+
+	if (backing->in_flight++)
+		return;
+	backing->progress = get_jiffies_64();
+	if (!delayed_work_pending(backing->watchdog))
+		queue_delayed_work(drbd_wq, backing->watchdog, HZ);
+}
+
 static void drbd_md_io_start(struct drbd_backing *backing,
 			     unsigned int *pending)
 {
 	spin_lock_irq(&backing->wait.lock);
 	++*pending;
-	if (!backing->in_flight++)
-		backing->progress = get_jiffies_64();
+	drbd_backing_count_io(backing);
 	spin_unlock_irq(&backing->wait.lock);
 }
 
@@ -161,8 +171,7 @@ bool drbd_tracked_io_begin(struct drbd_backing *backing,
 	ok = !backing->fail_tracked;
 	if (ok) {
 		list_add_tail(&io->entry, &backing->tracked);
-		if (!backing->in_flight++)
-			backing->progress = io->submitted;
+		drbd_backing_count_io(backing);
 	}
 	spin_unlock_irq(&backing->wait.lock);
 	if (!ok)
@@ -201,12 +210,11 @@ u64 drbd_tracked_io_oldest(struct drbd_backing *backing)
 	return io ? io->submitted : 0;
 }
 
-/* Has the disk had I/O, but completed none, for more than @limit jiffies? */
-bool drbd_backing_stalled(struct drbd_backing *backing, u64 limit)
+/* When the disk became busy or last completed I/O, in jiffies; 0 if idle. */
+u64 drbd_backing_progress(struct drbd_backing *backing)
 {
 	guard(spinlock_irqsave)(&backing->wait.lock);
-	return backing->in_flight &&
-	       time_after64(get_jiffies_64(), backing->progress + limit);
+	return backing->in_flight ? backing->progress : 0;
 }
 
 static void drbd_tracked_io_fail_work(struct work_struct *work)

@@ -106,6 +106,7 @@ struct drbd_backing {
 	void *spare;		/* replaces @block after a timeout */
 	void *lost;		/* old @block, still owned by timed-out I/O */
 	unsigned long timeout;	/* disk-timeout in jiffies; 0 for none */
+	struct delayed_work *watchdog;	/* queued when the disk becomes busy */
 	bool interruptible;	/* a signal aborts; during the attach */
 	bool aborted;		/* all further metadata I/O fails */
 	/* woken on completion; its lock protects the next four members */
@@ -144,7 +145,7 @@ bool drbd_tracked_io_begin(struct drbd_backing *backing,
 bool drbd_tracked_io_end(struct drbd_backing *backing,
 			 struct drbd_tracked_io *io);
 u64 drbd_tracked_io_oldest(struct drbd_backing *backing);
-bool drbd_backing_stalled(struct drbd_backing *backing, u64 limit);
+u64 drbd_backing_progress(struct drbd_backing *backing);
 
 int drbd_md_read(struct drbd_backing *backing, u64 sector);
 int drbd_md_flush(struct drbd_backing *backing);

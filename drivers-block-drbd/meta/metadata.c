@@ -518,14 +518,11 @@ int drbd_md_sync_backing(struct drbd_device *dev, struct drbd_backing *backing)
 {
 	int err = 0;
 
-	atomic_inc(&dev->md_waiters);
-	queue_delayed_work(drbd_wq, &dev->res->timeout_work, HZ);
 	drbd_md_write_bitmap_before_flags(dev);
 	mutex_lock(&backing->io);
 	if (READ_ONCE(dev->md_dirty))
 		err = drbd_md_write_superblock(dev, backing, false);
 	mutex_unlock(&backing->io);
-	atomic_dec(&dev->md_waiters);
 	if (err) {
 		drbd_err(dev, "cannot write metadata: %d\n", err);
 		drbd_fail_disk(dev);
@@ -567,6 +564,7 @@ int drbd_md_store_outdated(struct drbd_device *dev)
 			return -ENODEV;
 		dev->outdating_since = dev->outdating_since ?: get_jiffies_64();
 	}
+	queue_delayed_work(drbd_wq, &res->timeout_work, HZ);
 	err = drbd_md_sync(dev);
 	guard(spinlock_irq)(&res->st.lock);
 	dev->outdating_since = 0;

@@ -384,7 +384,8 @@ static bool absent_node_may_have_uuid(const struct drbd_uuids *ids,
 		if (drbd_uuid_equal(ids->attached, ids->current_uuid))
 			return true;
 	}
-	return false;
+	/* A node that was forgotten in this generation still has its disk. */
+	return env->removed && drbd_uuid_equal(ids->attached, ids->current_uuid);
 }
 
 /*

@@ -1004,6 +1004,9 @@ static int delete_connection(struct drbd_connection *conn, bool force,
 	drbd_notify_object(res, NULL, conn, DRBD_EVENT_DESTROY);
 	drbd_connection_unregister(conn);
 	mutex_unlock(&res->conf);
+	/* A peer that never connected no longer counts as a voter. */
+	if (!res->going_down)
+		drbd_states_recalc(&res->st, "del-peer");
 	/* Other resyncs may have waited for a paused one with this peer. */
 	drbd_resync_after_update(false);
 	return DRBD_NO_ERROR;
@@ -1027,6 +1030,10 @@ static int drbd_adm_connect_peer(struct drbd_cmd *cmd,
 	unsigned long i;
 	int c;
 
+	/* "disconnect" may return before the teardown has ended. */
+	wait_event_interruptible_timeout(res->st.wait,
+					 drbd_conn_cstate(conn) != DRBD_C_DISCONNECTING,
+					 READ_ONCE(conn->conf.timeout) * HZ / 10);
 	CLASS(drbd_admin, admin)(cmd, res);
 	if (admin.err)
 		return admin.err;

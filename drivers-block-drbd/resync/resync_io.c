@@ -200,16 +200,11 @@ static bool drbd_rs_blocks_write(struct list_head *requests)
 /* Would writes make progress if the peer were disconnected? */
 static bool drbd_rs_peer_blocks_writes(struct drbd_peer_device *pd)
 {
-	const struct drbd_io_state *io = drbd_io_state(pd->dev);
 	struct drbd_resync *r = &pd->resync;
 
-	if (!pd->dev->intervals_waiting || io->suspended ||
-	    pd->state.role == DRBD_ROLE_PRIMARY ||
+	if (!pd->dev->intervals_waiting || drbd_req_suspended(pd->dev) ||
+	    drbd_peer_is_essential(pd->conn) ||
 	    drbd_waits_for_other_peer(pd->conn))
-		return false;
-	/* Keep the last UpToDate disk. */
-	if (io->disk != DRBD_D_UP_TO_DATE &&
-	    ~io->stale == drbd_node_mask(pd->conn->node_id))
 		return false;
 	return drbd_rs_blocks_write(&r->sources) ||
 	       drbd_rs_blocks_write(&r->targets) ||

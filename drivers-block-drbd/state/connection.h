@@ -40,6 +40,7 @@ struct drbd_send_batch;
 #define DRBD_CONN_PEER_REBOOTED		6 /* it may have lost acked writes */
 #define DRBD_CONN_PEER_TENTATIVE	7 /* the peer asked for a dry run */
 #define DRBD_CONN_TRANSPORT_OPEN	8 /* the transport may have sockets */
+#define DRBD_CONN_CLEANED_UP		9 /* lost; only its helper is left */
 
 /* Reconciliation state after losing a Primary */
 struct drbd_reconcile_peer {
@@ -430,6 +431,7 @@ struct drbd_resync {
  * @ping_work: sends P_PING
  * @ping_ack_work: sends P_PING_ACK
  * @probe_work: pings the peer unless it replies to a PREPARE first
+ * @vote_wait: jiffies spent waiting for its votes since the last one
  * @pings_wanted: number of the last request for a ping
  * @pings_sent: @pings_wanted when the last P_PING was sent
  * @pings: @pings_sent when the last P_PING_ACK was received
@@ -479,6 +481,7 @@ struct drbd_connection {
 	struct work_struct ping_work;
 	struct work_struct ping_ack_work;
 	struct delayed_work probe_work;
+	atomic_long_t vote_wait;
 	atomic_t pings_wanted;
 	unsigned int pings_sent;
 	unsigned int pings;

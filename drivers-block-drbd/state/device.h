@@ -66,7 +66,7 @@ struct drbd_io_state {
 	u64 stale;		/* all nodes except the UpToDate peers */
 	u64 send_data;		/* peers that get the data of a write */
 	u64 send_oos;		/* peers that get P_OUT_OF_SYNC instead */
-	u64 unaware;		/* see drbd_target_unaware() */
+	u64 unaware;		/* peers for whose P_STATE requests wait */
 	u64 retry_until;	/* jiffies; see drbd_req_may_wait_for() */
 };
 
@@ -131,7 +131,6 @@ struct drbd_read_counters {
  * @md_up_to_date: the superblock on disk may have DRBD_MDF_WAS_UP_TO_DATE;
  *   after the attach, changed under &drbd_backing.io
  * @outdating_since: when drbd_md_store_outdated() began to wait, or 0 [S]
- * @md_waiters: number of tasks in drbd_md_sync_backing()
  * @md_changes: counts changes of the metadata flags [S]
  * @md_settled: @md_changes when the on-disk bitmap last covered everything in
  *   the activity log [S]
@@ -265,7 +264,6 @@ struct drbd_device {
 	bool md_dirty;
 	bool md_up_to_date;
 	u64 outdating_since;
-	atomic_t md_waiters;
 	u32 md_changes;
 	u32 md_settled;
 	struct rb_root_cached intervals;

@@ -75,6 +75,7 @@ struct drbd_cluster {
 	 */
 	u64 known_lost;
 	u64 joining;	/* members added by the PREPARE of the last connect */
+	unsigned long asked_at;	/* when the last PREPARE was sent, in jiffies */
 	/*
 	 * store the disks as Outdated, see drbd_outdate_early(); changed under
 	 * both @mutex and the state lock

@@ -526,6 +526,8 @@ int node_helper(char **argv, char **envp)
 		judge_split_brain(life->node, peer, false);
 	if (!strcmp(argv[1], "initial-split-brain") && world.net_conf.after_sb_0p)
 		judge_split_brain(life->node, peer, true);
+	while (!life->dead && !strcmp(life->node->stuck_helper, argv[1]))
+		sim_sleep(100 * MSEC);
 	sim_sleep(world.helper_minimum + draw_delay(world.helper_latency));
 	if (!strcmp(argv[1], "fence-peer")) {
 		/* The other handler may be waiting for the command that runs this one. */

@@ -800,6 +800,11 @@ static void do_fail(struct step *s)
 				   flag(s, "meta") ? FAIL_META : FAIL_WRITE] = s->number[0];
 }
 
+static void do_stuck(struct step *s)
+{
+	strscpy(s->node->stuck_helper, s->word[0]);
+}
+
 static void do_nomem(struct step *s)
 {
 	world.nomem = s->number[0];
@@ -964,6 +969,7 @@ static const struct verb verbs[] = {
 	{ "heal", "", "undo all cuts, and boot all nodes", do_heal },
 	{ "fail", "nv# [read] [write] [flush] [meta]", "so many of the next such requests", do_fail },
 	{ "hang", "n#", "the disks, for ms", do_hang },
+	{ "stuck", "nw", "this helper does not return before the end of the schedule", do_stuck },
 	{ "nomem", "## [rescuer]", "per cent of allocations fail, for ms; rescuer: each workqueue runs one item at a time", do_nomem },
 	{ "hostile", "#", "draw some types of packets; mutate and forge those, with a density of up to 1000", do_hostile },
 };
@@ -1337,7 +1343,7 @@ static void finish(void)
 		loads[n_loads]->done = true;
 	world.nomem = 0;
 	for_each_member(n) {
-		n->hangs_until = n->refuses_until = 0;
+		n->hangs_until = n->refuses_until = n->stuck_helper[0] = 0;
 		for_each_id(peer, n->peers)
 			for (int stream = 0; stream < 2; stream++)
 				net_stall(n->id, peer, stream, 0);
