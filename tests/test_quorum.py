@@ -272,6 +272,37 @@ def test_new_volume_fails_no_writes(cluster):
     finish(lab, resource)
 
 
+def test_deleted_peer_is_no_voter(cluster):
+    """A peer that does not exist is added to a Primary that is alone, and is deleted again."""
+    lab, resource, _ = quorate_cluster(cluster, 3)
+    node = lab[0]
+    resource.primary(node)
+    resource.down([lab[2]])
+    resource.down([lab[1]])
+    node.sh("drbdsetup del-peer r0 2 && drbdsetup forget-peer r0 2")  # frees a bitmap slot
+    assert has_quorum(resource, node)
+    node.sh(f"drbdsetup new-peer r0 5 --_name=new && drbdsetup new-path r0 5 {lab.address(0)}:7005 {lab.address(2)}:7005 && "
+            "drbdsetup connect r0 5")
+    assert not has_quorum(resource, node)
+    node.sh("drbdsetup del-peer r0 5")
+    assert has_quorum(resource, node)
+    finish(lab, resource)
+
+
+def test_write_after_forget_peer(cluster):
+    """The forgotten disk lacks it, so the two must not have the same current UUID."""
+    lab, resource, _ = quorate_cluster(cluster, 2, options={"quorum": "off"})
+    resource.primary(lab[0])
+    Fio(resource.device, MIB).write(lab[0])
+    resource.down([lab[1]])
+    lab[0].sh("drbdsetup del-peer r0 1 && drbdsetup forget-peer r0 1")
+    Fio(resource.device, MIB).write(lab[0])
+    resource.down()
+    first, second = (int(out[:16], 16) | 1 for out in lab.all("drbdadm get-gi r0"))
+    assert first != second
+    lab.all("modprobe -r drbd")
+
+
 def test_deleted_volume_suspends_no_longer(cluster):
     """A volume is added on the Primary alone, which suspends all I/O, and is removed again."""
     lab, resource, _ = quorate_cluster(cluster, 2, options={"on-no-quorum": "suspend-io"})

@@ -4,6 +4,7 @@ import pytest
 from conftest import DISKS
 from test_control_plane import NET, established, finish, long, skip_initial_sync, view, wait_view
 from test_data_plane import FAST, assert_identical, in_sync
+from test_provisioning import all_up_to_date
 
 from drbdlab import MIB, Resource
 from drbdlab.workload import Fio
@@ -68,6 +69,51 @@ def test_command_is_killed(cluster, command):
     node.sh("drbdsetup resume-io 0", 60)
     writing.check(60)
     recover(lab, resource, node, data)
+
+
+def test_hung_secondary_beside_a_tiebreaker(cluster):
+    """Only the Primary has a request that times out. The other two must keep quorum, and can switch over."""
+    lab = cluster(3, engine="9", disks=DISKS)
+    primary, hung, client = lab
+    lab.parallel(lambda node: node.dm_create("lower", "/dev/vda"), [primary, hung])
+    resource = Resource(lab, volumes=((0, "/dev/mapper/lower"),), diskless=[client],
+                        options={"options": {"auto-promote": "no", "quorum": "majority"}, "net": {**NET, "ko-count": 3}, "disk": FAST})
+    resource.install()
+    resource.create_md([primary, hung])
+    resource.up()
+    established(resource, resource.members)
+    primary.sh("drbdsetup new-current-uuid 0 --clear-bitmap")
+    all_up_to_date(resource, [primary, hung])
+    resource.primary(primary)
+    hung.sh(SUSPEND)
+    data = Fio(resource.device, MIB)
+    data.write(primary)
+    hung.wait_until("dmesg | grep 'completed no I/O within'")
+    resource.secondary(primary)
+    resource.primary(client)
+    data.verify(client)
+    hung.sh(RESUME)
+    established(resource, resource.members)
+    all_up_to_date(resource, [primary, hung])
+    finish(lab, resource)
+
+
+def test_hung_sync_target_holds_up_a_write(cluster):
+    """The write waits on the source, and is never sent. The target does not leave by itself."""
+    lab, resource, data = bring_up(cluster)
+    source, target = lab
+    source.sh("drbdsetup net-options r0 1 --ko-count=2")
+    target.sh("drbdsetup net-options r0 0 --ko-count=0 && drbdsetup peer-device-options r0 0 0 --c-plan-ahead=0 --resync-rate=40k")
+    target.sh("drbdadm invalidate r0")
+    source.wait_until("drbdsetup status r0 | grep SyncSource")
+    target.sh(SUSPEND)
+    source.sh(f"until dmesg | grep 'failed to finish a resync request'; do dd if=/dev/zero of={resource.device} bs=1M count=16 oflag=direct; done")
+    data.write(source)
+    target.sh(f"{RESUME} && drbdadm adjust r0")
+    in_sync(lab, resource)
+    resource.secondary(source)
+    assert_identical(resource)
+    finish(lab, resource)
 
 
 @long

@@ -11,6 +11,7 @@
 
 #include "../io/io.h"
 #include "../meta/meta.h"
+#include "../net/net.h"
 #include "../resync/resync.h"
 #include "../resync/resync_rules.h"
 #include "../state/vector_rules.h"
@@ -346,10 +347,15 @@ static int drbd_invalidate_disconnected_peer(struct drbd_cmd *cmd,
 	     !st->s.quorum_on))
 		sp->new.disk = DRBD_D_INCONSISTENT;
 	rv = drbd_change_end(&chg);
-	if (rv >= DRBD_SS_SUCCESS)
-		drbd_resync_fill_bitmap(pd->dev, pd->conn->node_id);
-	else if (chg.why.text[0])
-		drbd_cmd_text(cmd, "%s", chg.why.text);
+	if (rv < DRBD_SS_SUCCESS) {
+		if (chg.why.text[0])
+			drbd_cmd_text(cmd, "%s", chg.why.text);
+		return rv;
+	}
+	drbd_resync_fill_bitmap(pd->dev, pd->conn->node_id);
+	/* With equal UUIDs, the bits would not tell which disk is the bad one. */
+	if (drbd_ping_peers(pd->dev->res))
+		drbd_volume_new_uuid(pd->dev, false);
 	return rv;
 }
 

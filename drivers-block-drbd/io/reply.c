@@ -761,6 +761,19 @@ static bool drbd_outdating_timeout_check(struct drbd_connection *conn)
 	return watch;
 }
 
+/* A Primary may depend on an UpToDate disk, so leave that to its ko-count. */
+static bool drbd_may_leave(const struct drbd_state_vector *s)
+{
+	unsigned int d;
+
+	for (d = 0; d < s->ndev; d++) {
+		if (s->dev[d].old.disk == DRBD_D_UP_TO_DATE &&
+		    drbd_state_peer_is_primary(s))
+			return false;
+	}
+	return s->old.role == DRBD_ROLE_SECONDARY;
+}
+
 /*
  * A node whose disk hangs still answers pings, but soon stops voting, and then
  * blocks all cluster-wide changes. Let a Secondary leave. Returns true if the
@@ -776,7 +789,7 @@ static bool drbd_hung_secondary_check(struct drbd_device *dev)
 		if (!dev->backing || READ_ONCE(dev->backing->fail_tracked))
 			return false;
 		since = drbd_backing_progress(dev->backing);
-		if (!since || res->st.s.old.role == DRBD_ROLE_PRIMARY)
+		if (!since || !drbd_may_leave(&res->st.s))
 			return since;
 	}
 	drbd_for_each_connection(res, conn) {

@@ -83,14 +83,17 @@ struct drbd_state_dev *drbd_req_state(struct drbd_device *dev)
 }
 
 /* Does a Negotiating disk wait for this peer, and could we do without it? */
-static bool drbd_negotiation_waits(const struct drbd_io_state *io, int node,
-				   const struct drbd_pd_vals *pd)
+static bool drbd_negotiation_waits(struct drbd_device *dev, int node,
+				   const struct drbd_pd_vals *peer)
 {
-	if (pd->repl == DRBD_R_OFF || io->stale == ~drbd_node_mask(node))
+	struct drbd_peer_device *pd = drbd_device_peer(dev, node);
+
+	if (!pd || peer->repl == DRBD_R_OFF || peer->disk < DRBD_D_NEGOTIATING)
 		return false;
-	return pd->disk == DRBD_D_NEGOTIATING ||
-	       (pd->disk > DRBD_D_NEGOTIATING &&
-		io->disk == DRBD_D_NEGOTIATING && pd->neg == DRBD_NEG_PENDING);
+	if (peer->disk > DRBD_D_NEGOTIATING &&
+	    (dev->io.disk != DRBD_D_NEGOTIATING || peer->neg != DRBD_NEG_PENDING))
+		return false;
+	return !drbd_peer_is_essential(pd->conn);
 }
 
 /*
@@ -178,7 +181,7 @@ static void drbd_io_state_update(struct drbd_device *dev)
 		    drbd_target_unaware(dev, s->conn[c].node_id, sp))
 			io->unaware |= drbd_node_mask(s->conn[c].node_id);
 		if (s->old.role == DRBD_ROLE_PRIMARY &&
-		    drbd_negotiation_waits(io, s->conn[c].node_id, pd))
+		    drbd_negotiation_waits(dev, s->conn[c].node_id, pd))
 			io->unaware |= drbd_node_mask(s->conn[c].node_id);
 	}
 	if (io->unaware) {

@@ -802,7 +802,7 @@ static void do_fail(struct step *s)
 
 static void do_stuck(struct step *s)
 {
-	strscpy(s->node->stuck_helper, s->word[0]);
+	strscpy(s->node->stuck_helper, s->word[2]);
 }
 
 static void do_nomem(struct step *s)
