@@ -804,6 +804,10 @@ static bool drbd_fence_sample_state(struct drbd_connection *conn,
 			xa_load(&res->devices, s->dev[d].volume);
 
 		fc->best_disk = max(fc->best_disk, s->dev[d].old.disk);
+		/* With a bad disk, a Primary goes on writing to a third one. */
+		if (fc->primary && dev && !dev->conf.intentional_diskless &&
+		    drbd_state_has_good_data(s, d, DRBD_OLD))
+			fc->best_disk = DRBD_D_UP_TO_DATE;
 		fc->best_pdsk =
 			max(fc->best_pdsk, drbd_state_pd(s, d, c)->old.disk);
 		fc->intentional_diskless &= dev &&

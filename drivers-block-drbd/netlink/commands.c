@@ -992,6 +992,10 @@ static int delete_connection(struct drbd_connection *conn, bool force,
 				  cmd);
 	if (rv < DRBD_SS_SUCCESS)
 		return rv;
+	/* The teardown can wait for a helper, or for a hung disk. */
+	if (wait_event_interruptible(res->st.wait,
+				     drbd_conn_cstate(conn) == DRBD_C_STANDALONE))
+		return DRBD_SS_INTERRUPTED;
 	/* The state worker may be about to start a receiver. */
 	drbd_states_flush(&res->st);
 	drbd_receiver_stop(conn);

@@ -325,6 +325,9 @@ static enum drbd_rv check_repl_transition(const struct check_ctx *at)
 	enum drbd_repl old = at->pd->old.repl, new = at->pd->new.repl;
 	bool starts = repl_starts_sync(new) || drbd_repl_is_verify(new);
 
+	/* The command may be retried after the connection is lost. */
+	if (at->flags & DRBD_CHG_CLUSTER_WIDE)
+		starts |= new == DRBD_R_WF_BITMAP_S || new == DRBD_R_WF_BITMAP_T;
 	if ((drbd_repl_is_source(old) && new == DRBD_R_WF_BITMAP_S) ||
 	    (drbd_repl_is_target(old) && new == DRBD_R_WF_BITMAP_T))
 		return DRBD_SS_RESYNC_RUNNING;
