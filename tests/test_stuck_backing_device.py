@@ -112,7 +112,7 @@ def test_hung_sync_target_holds_up_a_write(cluster):
     target.sh(SUSPEND)
     source.sh(RESUME)
     source.wait_until("drbdsetup status r0 --statistics --verbose | grep ' pending:[1-9]'")
-    source.sh(f"dd if=/dev/zero of={resource.device} bs=1M count=8 oflag=direct")
+    source.sh(f"dd if=/dev/zero of={resource.device} bs=1M count=11 oflag=direct")
     assert "failed to finish a resync request" in source.sh("dmesg")
     data.write(source)
     target.sh(f"{RESUME} && drbdadm adjust r0")

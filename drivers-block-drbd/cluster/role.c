@@ -786,6 +786,7 @@ static bool drbd_fence_sample_state(struct drbd_connection *conn,
 	struct drbd_resource *res = conn->res;
 	const struct drbd_state_vector *s = &res->st.s;
 	int c = drbd_states_conn(&res->st, conn->node_id);
+	bool good = s->ndev;
 	unsigned int d;
 
 	lockdep_assert_held(&conn->res->st.lock);
@@ -804,15 +805,15 @@ static bool drbd_fence_sample_state(struct drbd_connection *conn,
 			xa_load(&res->devices, s->dev[d].volume);
 
 		fc->best_disk = max(fc->best_disk, s->dev[d].old.disk);
-		/* With a bad disk, a Primary goes on writing to a third one. */
-		if (fc->primary && dev && !dev->conf.intentional_diskless &&
-		    drbd_state_has_good_data(s, d, DRBD_OLD))
-			fc->best_disk = DRBD_D_UP_TO_DATE;
+		good &= drbd_state_has_good_data(s, d, DRBD_OLD);
 		fc->best_pdsk =
 			max(fc->best_pdsk, drbd_state_pd(s, d, c)->old.disk);
 		fc->intentional_diskless &= dev &&
 					    dev->conf.intentional_diskless;
 	}
+	/* With a bad disk, a Primary goes on writing to a third one. */
+	if (fc->primary && good && !fc->intentional_diskless)
+		fc->best_disk = DRBD_D_UP_TO_DATE;
 	return true;
 }
 
@@ -1138,6 +1139,10 @@ bool drbd_fence_peer(struct drbd_connection *conn)
 	bool known;
 	int code;
 
+	/* The peers that have our data may be gone too. */
+	if (READ_ONCE(conn->res->st.s.old.role) == DRBD_ROLE_PRIMARY &&
+	    !drbd_count_up_to_date(conn->res))
+		drbd_ping_peers(conn->res);
 	spin_lock_irq(&conn->res->st.lock);
 	known = drbd_fence_sample_state(conn, &fc);
 	connects = conn->connects;
