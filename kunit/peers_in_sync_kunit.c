@@ -160,7 +160,12 @@ static void in_sync_nodes_test(struct kunit *test)
 		peers[i] = (struct drbd_in_sync_peer) {
 			.repl = R(OFF), .disk = DRBD_D_UP_TO_DATE,
 		};
-	/* the peer itself, even if its connection was just lost */
+	/* the peer itself, unless its connection or its disk was lost */
+	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(good, peers, 5), 0);
+	peers[5].repl = R(ESTABLISHED);
+	peers[5].disk = DRBD_D_DISKLESS;
+	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(good, peers, 5), 0);
+	peers[5].disk = DRBD_D_INCONSISTENT;
 	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(good, peers, 5), BIT_ULL(5));
 	peers[31].repl = R(ESTABLISHED);
 	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(good, peers, 5), BIT_ULL(5) | BIT_ULL(31));

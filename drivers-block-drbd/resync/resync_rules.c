@@ -672,7 +672,14 @@ u64 drbd_in_sync_nodes(enum drbd_disk disk,
 	u64 nodes = drbd_node_mask(node);
 	int n;
 
-	if (peers[node].bits)
+	if (peers[node].bits || peers[node].disk < DRBD_D_INCONSISTENT)
+		return 0;
+	/*
+	 * Writes can delay a report until the connection to @node is lost. An
+	 * older disk may then undo its resync, which sets no bits here.
+	 */
+	if (peers[node].repl != DRBD_R_ESTABLISHED &&
+	    !drbd_repl_is_sync(peers[node].repl))
 		return 0;
 	for (n = 0; n < DRBD_NODES; n++) {
 		bool target = disk == DRBD_D_UP_TO_DATE &&
