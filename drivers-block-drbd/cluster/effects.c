@@ -217,11 +217,49 @@ static void drbd_state_compute_quorum(struct drbd_states *st, unsigned int d,
 	drbd_quorum_decide(&options, &counts, sd->old.quorum, result);
 }
 
+/*
+ * discard-my-data is meant for the data at the time of the command. Don't keep
+ * it for an absent peer once the winner of a split brain has replaced that
+ * data, or a Primary has begun to replicate to it. That peer would take this
+ * node back to its older data.
+ */
+static void drbd_expire_discard_my_data(struct drbd_resource *res)
+{
+	const struct drbd_state_vector *s = &res->st.s;
+	bool follows = drbd_state_peer_is_primary(s);
+	bool replaced = false, pending = false;
+	struct drbd_connection *conn;
+	struct drbd_device *dev;
+	unsigned long node;
+	unsigned int d;
+	bool expire;
+
+	for (d = 0; d < s->ndev; d++) {
+		enum drbd_disk disk = s->dev[d].old.disk;
+
+		follows &= disk == DRBD_D_UP_TO_DATE || disk == DRBD_D_DISKLESS;
+		dev = xa_load(&res->devices, s->dev[d].volume);
+		if (dev && dev->discarded_for) {
+			replaced |= disk > DRBD_D_OUTDATED;
+			pending |= disk <= DRBD_D_OUTDATED;
+		}
+	}
+	expire = (replaced && !pending) || (follows && !res->follows_primary);
+	res->follows_primary = follows;
+	if (!expire)
+		return;
+	xa_for_each(&res->connections, node, conn) {
+		if (test_and_clear_bit(DRBD_CONN_DISCARD_MY_DATA, &conn->flags))
+			drbd_info(conn, "discard-my-data no longer applies\n");
+	}
+}
+
 static void drbd_state_published(struct drbd_states *st)
 {
 	struct drbd_resource *res = drbd_states_resource(st);
 	unsigned int d, i;
 
+	drbd_expire_discard_my_data(res);
 	for (d = 0; d < st->s.ndev; d++) {
 		struct drbd_state_dev *sd = &st->s.dev[d];
 		struct drbd_device *dev = xa_load(&res->devices, sd->volume);

@@ -354,8 +354,9 @@ static int drbd_invalidate_disconnected_peer(struct drbd_cmd *cmd,
 	}
 	drbd_resync_fill_bitmap(pd->dev, pd->conn->node_id);
 	/* With equal UUIDs, the bits would not tell which disk is the bad one. */
-	if (drbd_ping_peers(pd->dev->res))
-		drbd_volume_new_uuid(pd->dev, false);
+	if (!drbd_ping_peers(pd->dev->res) ||
+	    !drbd_volume_new_uuid(pd->dev, false))
+		return DRBD_ERR_INTR;
 	return rv;
 }
 

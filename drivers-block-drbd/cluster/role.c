@@ -791,7 +791,8 @@ static bool drbd_fence_sample_state(struct drbd_connection *conn,
 
 	lockdep_assert_held(&conn->res->st.lock);
 
-	if (c < 0)
+	/* After del-peer, the node id may belong to a new connection. */
+	if (c < 0 || READ_ONCE(conn->unregistered))
 		return false;
 	*fc = (struct drbd_fence_conn) {
 		.fencing = conn->conf.fencing_policy,

@@ -172,6 +172,21 @@ static void drbd_volumes_twopc_ended(struct drbd_resource *res)
 }
 
 /*
+ * The silent peer may be waiting for a node that we have lost, and DRBD 9.3
+ * never drops that one. A Primary must not risk its quorum on a guess.
+ */
+static bool drbd_primary_lacks_peer(const struct drbd_state_vector *s)
+{
+	unsigned int c;
+
+	for (c = 0; c < s->nconn; c++) {
+		if (s->conn[c].old.cstate != DRBD_C_CONNECTED)
+			return s->old.role == DRBD_ROLE_PRIMARY;
+	}
+	return false;
+}
+
+/*
  * A peer that answers pings but never votes would block all transactions. At
  * the end of one, add up how long each peer has kept us waiting since its last
  * reply. It may be waiting for another node itself, so an initiator leaves it
@@ -198,7 +213,8 @@ static void drbd_twopc_drop_silent(struct drbd_resource *res)
 		waited = atomic_long_add_return(jiffies - res->cluster.asked_at,
 						&conn->vote_wait);
 		scoped_guard(spinlock_irq, &res->st.lock)
-			essential = drbd_peer_is_essential(conn);
+			essential = drbd_peer_is_essential(conn) ||
+				    drbd_primary_lacks_peer(&res->st.s);
 		if (waited <= limit || essential)
 			continue;
 		drbd_warn(conn, "failed to vote in a two-phase commit for %lu s\n",

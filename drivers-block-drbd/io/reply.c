@@ -703,6 +703,13 @@ static bool drbd_net_timeout_expired(struct drbd_connection *conn)
 	return true;
 }
 
+/* The answers of the peers are not looked at while the metadata is written. */
+static bool drbd_attach_waits_for_disk(struct drbd_device *dev)
+{
+	return drbd_io_state(dev)->disk == DRBD_D_NEGOTIATING && dev->backing &&
+	       drbd_backing_progress(dev->backing);
+}
+
 /*
  * Requests that wait for the P_STATE of a peer have not been sent, but get the
  * same time limit. Returns true if the peer needs to be checked again.
@@ -719,7 +726,8 @@ static bool drbd_target_timeout_check(struct drbd_connection *conn)
 		if (drbd_io_state(dev)->unaware & drbd_node_mask(conn->node_id)) {
 			watch = true;
 			waits |= !bio_list_empty(&dev->waiting) &&
-				 !drbd_req_suspended(dev);
+				 !drbd_req_suspended(dev) &&
+				 !drbd_attach_waits_for_disk(dev);
 		}
 	}
 	conn->out.unaware_since = waits ? conn->out.unaware_since ?: now : 0;
