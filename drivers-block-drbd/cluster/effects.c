@@ -218,39 +218,27 @@ static void drbd_state_compute_quorum(struct drbd_states *st, unsigned int d,
 }
 
 /*
- * discard-my-data is meant for the data at the time of the command. Don't keep
- * it for an absent peer once the winner of a split brain has replaced that
- * data, or a Primary has begun to replicate to it. That peer would take this
- * node back to its older data.
+ * Don't keep discard-my-data for an absent peer while a Primary replicates to
+ * this node. Its writes need not change the current UUID, and that peer would
+ * undo them whenever it returns.
  */
 static void drbd_expire_discard_my_data(struct drbd_resource *res)
 {
 	const struct drbd_state_vector *s = &res->st.s;
-	bool follows = drbd_state_peer_is_primary(s);
-	bool replaced = false, pending = false;
 	struct drbd_connection *conn;
-	struct drbd_device *dev;
 	unsigned long node;
 	unsigned int d;
-	bool expire;
 
-	for (d = 0; d < s->ndev; d++) {
-		enum drbd_disk disk = s->dev[d].old.disk;
-
-		follows &= disk == DRBD_D_UP_TO_DATE || disk == DRBD_D_DISKLESS;
-		dev = xa_load(&res->devices, s->dev[d].volume);
-		if (dev && dev->discarded_for) {
-			replaced |= disk > DRBD_D_OUTDATED;
-			pending |= disk <= DRBD_D_OUTDATED;
-		}
-	}
-	expire = (replaced && !pending) || (follows && !res->follows_primary);
-	res->follows_primary = follows;
-	if (!expire)
+	if (!drbd_state_peer_is_primary(s))
 		return;
+	for (d = 0; d < s->ndev; d++) {
+		if (s->dev[d].old.disk != DRBD_D_UP_TO_DATE &&
+		    s->dev[d].old.disk != DRBD_D_DISKLESS)
+			return;
+	}
 	xa_for_each(&res->connections, node, conn) {
 		if (test_and_clear_bit(DRBD_CONN_DISCARD_MY_DATA, &conn->flags))
-			drbd_info(conn, "discard-my-data no longer applies\n");
+			drbd_warn(conn, "dropping discard-my-data: another peer is Primary\n");
 	}
 }
 

@@ -542,8 +542,13 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 	bool yields = crashed && (connecting || attach) &&
 		      !(sd->md_flags & DRBD_MDF_WAS_UP_TO_DATE) &&
 		      drbd_crash_outranks_disks(conn);
+	/* discard-my-data is not meant for data that has arrived since. */
+	bool replaced = pd->discard_uuid && sd->old.disk > DRBD_D_INCONSISTENT &&
+			!drbd_uuid_equal(pd->discard_uuid,
+					 dev->uuids.current_uuid);
 	const struct drbd_uuid_flag_input own = {
-		.discard = test_bit(DRBD_CONN_DISCARD_MY_DATA, &conn->flags) ||
+		.discard = (test_bit(DRBD_CONN_DISCARD_MY_DATA, &conn->flags) &&
+			    !replaced) ||
 			   (connecting && dev->discarded_for & peer &&
 			    drbd_uuid_equal(dev->discarded,
 					    dev->uuids.current_uuid)) ||

@@ -1067,8 +1067,11 @@ static int drbd_adm_connect_peer(struct drbd_cmd *cmd,
 	}
 	assign_bit(DRBD_CONN_DISCARD_MY_DATA, &conn->flags,
 		   parms->discard_my_data);
-	xa_for_each(&conn->peer_devices, i, pd)
+	xa_for_each(&conn->peer_devices, i, pd) {
 		pd->dev->discarded_for &= ~drbd_node_mask(conn->node_id);
+		pd->discard_uuid = drbd_req_disk(pd->dev) >= DRBD_D_NEGOTIATING ?
+				   pd->dev->uuids.current_uuid : 0;
+	}
 	assign_bit(DRBD_CONN_TENTATIVE, &conn->flags, parms->tentative);
 	c = drbd_states_conn(&res->st, conn->node_id);
 	if (c >= 0)

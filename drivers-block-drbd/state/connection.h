@@ -559,6 +559,7 @@ struct drbd_connection {
  * @grown: the peer may still start the resync of a grown area, which we then
  *   join: P_SIZES grew the device, or we were to be the source of that area
  * @claim_later: ask drbd_uuid_claims_newer() again once the peer is stable
+ * @discard_uuid: our current UUID at the connect command, or 0 without a disk
  * @no_claim: handshake: our bits for the peer are left to a recheck
  * @catches_up: the resync from the peer is a reconciliation resync
  * @unreconciled: we would have been the source of a reconciliation, but another
@@ -625,6 +626,7 @@ struct drbd_peer_device {
 	bool size_pinned;
 	bool grown;
 	bool claim_later;
+	u64 discard_uuid;
 	bool no_claim;
 	bool catches_up;
 	bool unreconciled;

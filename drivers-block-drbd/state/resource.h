@@ -112,8 +112,6 @@ struct drbd_debugfs {
  * @explicit_primary: promoted by an admin command, not by auto-promote
  * @try_up_to_date: a Primary was lost; promotion waits until it is decided
  *   whether our disks become UpToDate again
- * @follows_primary: a peer is Primary, and all our disks are UpToDate; protected
- *   by the state lock
  * @awaited_helper: the last call of drbd_helper_call_bounded(), until it ends
  * @unplug_watermark: net option of netlink version 1, 0 for the default
  * @v1: netlink version 1: held around the commands of connect, attach,
@@ -176,7 +174,6 @@ struct drbd_resource {
 	bool going_down;
 	bool explicit_primary;
 	bool try_up_to_date;
-	bool follows_primary;
 	struct drbd_helper_call *awaited_helper;
 	u32 unplug_watermark;
 	struct mutex v1; /* sequences of admin commands */
