@@ -451,7 +451,6 @@ static void finish_elsewhere_test(struct kunit *test)
 	drbd_uuid_detect_finished(&f->ids, &f->env, 1, 0, &moves);
 	KUNIT_EXPECT_EQ(test, moves.changed, 0x34ULL);
 	KUNIT_EXPECT_EQ(test, moves.clear, 0x34ULL);
-	KUNIT_EXPECT_TRUE(test, moves.notify_peers);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[2].uuid, 0);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[3].uuid, B);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[4].uuid, 0);
@@ -583,56 +582,6 @@ static void finish_older_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->ids.slots[2].uuid, B);
 }
 
-/* Node 1 reports one bitmap UUID for nodes 3 and 4; here they differ. */
-static void finish_copied_test(struct kunit *test)
-{
-	struct fixture *f = setup(test, 0, A);
-	struct drbd_bitmap_moves moves;
-	int n;
-
-	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
-	for (n = 2; n < 7; n++)
-		add_peer(f, n, DRBD_D_UNKNOWN, DRBD_R_OFF);
-	f->env.peer[5].repl = DRBD_R_ESTABLISHED;
-	f->view[1].current_uuid = D;
-	no_bitmaps(&f->view[1]);
-	f->view[1].bitmap[3] = P(B);
-	f->view[1].bitmap[4] = B;
-	f->view[1].bitmap[5] = B;	/* connected, reports itself */
-	drbd_uuid_set_slot(&f->ids, 3, C, 3);
-	drbd_uuid_set_slot(&f->ids, 4, B, 5);
-	drbd_uuid_set_slot(&f->ids, 5, C, 3);
-	drbd_uuid_set_slot(&f->ids, 6, C, 3);
-	drbd_uuid_detect_finished(&f->ids, &f->env, 1, 0, &moves);
-	KUNIT_EXPECT_EQ(test, moves.changed, 8);
-	KUNIT_EXPECT_FALSE(test, moves.notify_peers);
-	KUNIT_EXPECT_EQ(test, moves.nr_copies, 1);
-	KUNIT_EXPECT_EQ(test, moves.copies[0].from, 4);
-	KUNIT_EXPECT_EQ(test, moves.copies[0].to, 3);
-	KUNIT_EXPECT_EQ(test, f->ids.slots[3].uuid, B);
-	KUNIT_EXPECT_EQ(test, f->ids.slots[3].dagtag, 5);
-	KUNIT_EXPECT_EQ(test, f->ids.slots[5].uuid, C);
-
-	/* A later generation is not given up. */
-	drbd_uuid_set_slot(&f->ids, 3, C, 7);
-	drbd_uuid_detect_finished(&f->ids, &f->env, 1, 0, &moves);
-	KUNIT_EXPECT_EQ(test, moves.changed, 0);
-
-	/* Nothing to copy from, and nothing to be overwritten. */
-	drbd_uuid_set_slot(&f->ids, 3, C, 3);
-	f->ids.slots[4].flags = DRBD_MDF_NODE_EXISTS;
-	drbd_uuid_detect_finished(&f->ids, &f->env, 1, 0, &moves);
-	KUNIT_EXPECT_EQ(test, moves.changed, 0);
-	f->ids.slots[4].flags = DRBD_MDF_HAVE_BITMAP;
-	drbd_uuid_set_slot(&f->ids, 3, 0, 0);
-	drbd_uuid_detect_finished(&f->ids, &f->env, 1, 0, &moves);
-	KUNIT_EXPECT_EQ(test, moves.changed, 0);
-	drbd_uuid_set_slot(&f->ids, 3, C, 3);
-	drbd_uuid_set_slot(&f->ids, 4, C, 3);
-	drbd_uuid_detect_finished(&f->ids, &f->env, 1, 0, &moves);
-	KUNIT_EXPECT_EQ(test, moves.changed, 0);
-}
-
 static struct kunit_case finish_cases[] = {
 	KUNIT_CASE(finish_target_test),
 	KUNIT_CASE(finish_unreported_uuid_test),
@@ -649,7 +598,6 @@ static struct kunit_case finish_cases[] = {
 	KUNIT_CASE(finish_elsewhere_test),
 	KUNIT_CASE(finish_elsewhere_primary_test),
 	KUNIT_CASE(finish_older_test),
-	KUNIT_CASE(finish_copied_test),
 	{}
 };
 

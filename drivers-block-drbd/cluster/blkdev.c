@@ -152,7 +152,8 @@ static bool drbd_auto_promote(struct drbd_device *dev,
 	do {
 		rv = drbd_promote_for_open(dev->res, &refused_by);
 		drbd_open_check_state(dev, &now, &tid);
-		if (open->nonblock || !time_before(jiffies, end) ||
+		if (open->nonblock || now.going_down ||
+		    !time_before(jiffies, end) ||
 		    !drbd_auto_promote_may_retry(rv, now.read.may_improve))
 			break;
 		/* A peer may be refusing, and won't notify us: poll. */

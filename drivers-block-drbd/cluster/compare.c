@@ -101,9 +101,13 @@ static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 				   st->s.dev[d].quorum_computed.voters;
 	h->other_source = DRBD_NO_NODE;
 	for (i = 0; i < DRBD_NODES; i++) {
-		if (i != conn->node_id && env.peer[i].configured &&
-		    drbd_repl_is_target(env.peer[i].repl))
-			h->other_source = i;
+		if (i == conn->node_id || !env.peer[i].configured ||
+		    !drbd_repl_is_target(env.peer[i].repl))
+			continue;
+		h->other_source = i;
+		/* The peer was sent the UUID of this one. */
+		if (env.peer[i].repl == DRBD_R_SYNC_TARGET)
+			break;
 	}
 	h->partial = drbd_bm_partial_nodes(dev);
 	h->csums = env.csums;

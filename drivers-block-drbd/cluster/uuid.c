@@ -829,6 +829,11 @@ static void drbd_detect_finished_resyncs(struct drbd_peer_device *pd)
 					  drbd_bm_partial_nodes(dev), moves);
 	dev->md_dirty |= moves->changed || moves->clear;
 	drbd_bm_mark_obsolete(dev, moves->obsolete | moves->clear);
+	/*
+	 * A node may have moved on, and cleared bits in a resync to the disk
+	 * that ours has replaced. Only our bits still cover those blocks.
+	 */
+	moves->clear &= ~dev->unmet;
 	drbd_bm_mark_copies(dev, moves, true);
 	for (i = 0; i < DRBD_NODES; i++) {
 		if (!(moves->changed & drbd_node_mask(i)))
@@ -847,7 +852,7 @@ static void drbd_detect_finished_resyncs(struct drbd_peer_device *pd)
 		drbd_forget_outdated_peers(dev, resynced);
 	drbd_volume_move_bitmaps(dev, moves);
 	/* No need to echo this to the sender, unless slots were copied. */
-	if (moves->notify_peers)
+	if (moves->changed)
 		drbd_send_uuids_to_nodes(dev, moves->nr_copies ?
 					 ~0ULL : ~drbd_node_mask(from));
 }

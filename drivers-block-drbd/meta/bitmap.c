@@ -281,6 +281,9 @@ static void drbd_bm_slot_copy_recheck(struct drbd_device *dev,
  * peer would match the old bitmap UUID and get the wrong blocks. So bits are
  * added before the superblock is written, and only removed after that.
  *
+ * A copy only adds bits. Two disks of one generation can differ in the last
+ * writes of a lost Primary, and we do not know which of them was the source.
+ *
  * Writes go on meanwhile. One that misses both nodes of a copy sets its bit in
  * both slots. One that reaches the node whose slot is copied makes that slot
  * partial, which drbd_bm_slot_copy_recheck() notices.
@@ -294,10 +297,16 @@ void drbd_volume_move_bitmaps(struct drbd_device *dev,
 	if ((!moves->clear && !moves->nr_copies) || !drbd_get_ldev(dev))
 		return;
 	for (i = 0; i < moves->nr_copies; i++) {
-		int from = slots[moves->copies[i].from].bitmap_index;
-		int to = slots[moves->copies[i].to].bitmap_index;
+		/* Both slots have the same UUID by now. */
+		const struct drbd_uuid_slot *to = &slots[moves->copies[i].to];
+		struct drbd_bitmap_todo todo = {
+			.op = DRBD_BITMAP_COPY, .from = moves->copies[i].from,
+			.from_uuid = to->uuid,
+		};
 
-		drbd_bm_slot_merge(dev, from, drbd_bm_slot_mask(to));
+		drbd_bm_slot_merge(dev, slots[todo.from].bitmap_index,
+				   drbd_bm_slot_mask(to->bitmap_index));
+		drbd_bm_slot_copy_recheck(dev, &todo, to->bitmap_index);
 	}
 	if (!drbd_bitmap_write(dev))
 		goto out;
@@ -308,18 +317,6 @@ void drbd_volume_move_bitmaps(struct drbd_device *dev,
 	for (i = 0; i < DRBD_NODES; i++) {
 		if (moves->clear & drbd_node_mask(i))
 			drbd_bm_clear_obsolete(dev, slots[i].bitmap_index);
-	}
-	for (i = 0; i < moves->nr_copies; i++) {
-		/* Both slots have the same UUID afterwards. */
-		const struct drbd_uuid_slot *to = &slots[moves->copies[i].to];
-		struct drbd_bitmap_todo todo = {
-			.op = DRBD_BITMAP_COPY, .from = moves->copies[i].from,
-			.from_uuid = to->uuid,
-		};
-
-		drbd_bm_slot_copy(dev, slots[todo.from].bitmap_index,
-				  to->bitmap_index);
-		drbd_bm_slot_copy_recheck(dev, &todo, to->bitmap_index);
 	}
 	drbd_bitmap_write(dev);
 out:

@@ -295,8 +295,7 @@ struct drbd_bitmap_moves {
 	u64 clear;	/* mask of nodes whose bitmaps have to be cleared */
 	u64 obsolete;	/* nodes to clear once both disks are UpToDate */
 	int nr_copies;
-	struct drbd_uuid_copy copies[2 * DRBD_NODES];	/* in this order */
-	bool notify_peers;	/* send them the UUIDs */
+	struct drbd_uuid_copy copies[DRBD_NODES];	/* in this order */
 };
 
 void drbd_bitmap_op_recheck(struct drbd_bitmap_todo *todo,

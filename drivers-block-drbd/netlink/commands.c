@@ -1299,6 +1299,13 @@ static int drbd_resource_down(struct drbd_cmd *cmd, struct drbd_resource *res)
 	struct drbd_device *dev;
 	int rv, volume;
 
+	/*
+	 * Wait for an open that began before going_down was set. Its promotion
+	 * could succeed just because we disconnect from the Primary.
+	 */
+	if (mutex_lock_interruptible(&res->open))
+		return DRBD_ERR_INTR;
+	mutex_unlock(&res->open);
 	rv = drbd_set_role(res, false, false, cmd);
 	if (rv < DRBD_SS_SUCCESS) {
 		drbd_cmd_text(cmd, "failed to demote");

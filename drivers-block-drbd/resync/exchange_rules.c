@@ -773,13 +773,10 @@ static int uuid_find_slot(const struct drbd_uuids *ids, u64 uuid)
 }
 
 /*
- * Give node @to the bitmap UUID and the bitmap of node @from. If @from has no
+ * Give node @to the bitmap UUID and the bits of node @from. If @from has no
  * complete bitmap, leave @to alone, which at worst resyncs too much. Likewise
  * while either slot waits for the bits of an earlier copy, which
  * DRBD_MDF_PEER_FULL_SYNC indicates.
- *
- * A node gets at most one copy in each of the two steps of
- * drbd_uuid_detect_finished(), which bounds @moves->copies.
  */
 static void uuid_copy_slot(struct drbd_uuids *ids, int from, int to,
 			   u64 partial, struct drbd_bitmap_moves *moves)
@@ -864,51 +861,6 @@ static void uuid_node_resynced(struct drbd_uuids *ids,
 		uuid_copy_slot(ids, found, n, partial, moves);
 }
 
-/*
- * The sender has the bitmap UUID @uuid for @n and another absent node, so one
- * may have been resynced from the other. Move @n to @uuid too, unless we know
- * it to have a later generation: a sync target enters its own old UUID for all
- * absent nodes, also for those that left after it.
- */
-static void uuid_follow_slot_copy(struct drbd_uuids *ids, u64 uuid, int n,
-				  u64 partial, struct drbd_bitmap_moves *moves)
-{
-	int found = uuid_find_slot(ids, uuid);
-
-	if (found == DRBD_NO_NODE ||
-	    !(ids->slots[found].flags & DRBD_MDF_HAVE_BITMAP) ||
-	    (s64)(ids->slots[found].dagtag - ids->slots[n].dagtag) < 0)
-		return;
-	if (ids->slots[n].uuid && !drbd_uuid_equal(ids->slots[n].uuid, uuid))
-		uuid_copy_slot(ids, found, n, partial, moves);
-}
-
-static void uuid_detect_slot_copies(struct drbd_uuids *ids,
-				    const struct drbd_uuid_env *env, int from,
-				    u64 partial,
-				    struct drbd_bitmap_moves *moves)
-{
-	const u64 *bitmap = env->peer[from].uuids->bitmap;
-	int a, b;
-
-	for (a = 0; a < DRBD_NODES; a++) {
-		if (a == ids->self || a == from ||
-		    drbd_uuid_connected(&env->peer[a]) ||
-		    !drbd_uuid_is_valid(bitmap[a]))
-			continue;
-		for (b = a + 1; b < DRBD_NODES; b++) {
-			if (b == ids->self || b == from ||
-			    drbd_uuid_connected(&env->peer[b]) ||
-			    !drbd_uuid_equal(bitmap[a], bitmap[b]))
-				continue;
-			uuid_follow_slot_copy(ids, bitmap[a], a, partial,
-					      moves);
-			uuid_follow_slot_copy(ids, bitmap[a], b, partial,
-					      moves);
-		}
-	}
-}
-
 /**
  * drbd_uuid_detect_finished() - detect resyncs that ended between other nodes
  * @ids: the UUID set
@@ -954,9 +906,6 @@ void drbd_uuid_detect_finished(struct drbd_uuids *ids,
 			uuid_node_resynced(ids, env, from, n, same, partial,
 					   moves);
 	}
-	/* The copies below are not announced; peers would echo them forever. */
-	moves->notify_peers = moves->changed;
-	uuid_detect_slot_copies(ids, env, from, partial, moves);
 }
 
 /*

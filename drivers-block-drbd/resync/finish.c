@@ -169,13 +169,16 @@ static void drbd_resync_adopt_uuids(struct drbd_peer_device *pd,
 {
 	struct drbd_device *dev = pd->dev;
 	u64 partial = drbd_bm_partial_nodes(dev);
+	u64 old = dev->uuids.current_uuid;
 	struct drbd_uuid_env env;
+	int n;
 
 	lockdep_assert_held(&pd->dev->res->st.lock);
 
 	drbd_volume_uuid_env(dev, &env);
 	dev->md_dirty = true;
 	dev->synced &= ~drbd_node_mask(pd->conn->node_id);
+	dev->unmet = ~drbd_node_mask(pd->conn->node_id);
 	/* An outdate command and unacked writes concern the old generation. */
 	if (!drbd_uuid_equal(dev->uuids.current_uuid, pd->uuids.current_uuid)) {
 		dev->outdated = false;
@@ -187,6 +190,12 @@ static void drbd_resync_adopt_uuids(struct drbd_peer_device *pd,
 						    dev->res->dagtag.now);
 	/* If a new UUID arrives before the state change, this is repeated. */
 	pd->resync.start_uuid = dev->uuids.current_uuid;
+	/* A slot may have lost bits while it had no UUID yet. */
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (dev->uuids.slots[n].uuid &&
+		    drbd_uuid_equal(dev->partial[n], old))
+			partial |= drbd_node_mask(n);
+	}
 	drbd_bm_mark_partial_nodes(dev, partial);
 	found->split = drbd_uuid_split_sources(&dev->uuids, &env);
 	if (result->disk == DRBD_D_UP_TO_DATE &&

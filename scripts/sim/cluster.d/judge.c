@@ -47,7 +47,7 @@ static bool guarded(void)
 	for_each_member(n)
 		disks += !n->diskless;
 	for_each_volume(v)
-		if (in_minority[v])
+		if (in_minority[v] && world.res_opts.quorum_min_redundancy <= disks / 2)
 			return false;
 	if (unguarded || world.partial_mesh)
 		return false;
@@ -274,7 +274,7 @@ static void find_excuses(bool power_failure)
 			continue;
 		if (PROTOCOL != DRBD_PROTOCOL_C && never_arrived(w)) {
 			excuse(w, "the protocol is not C, and a peer did not get it");
-			diverged[w->vol] = true;
+			diverged[w->vol] |= !guarded();
 			continue;
 		}
 		if (failed_before_stored(w)) {
@@ -425,6 +425,49 @@ bool judge_needs_force(void)
 	return needed;
 }
 
+/* If one volume lacks quorum, requests may fail on all. */
+static u32 servers_of(const struct node *n, int vol)
+{
+	for_each_volume(v)
+		if (!n->view.primary || !n->view.vol[v].quorum)
+			return 0;
+	return good_disks_of(n, vol);
+}
+
+static bool all_in_one_generation(void)
+{
+	for_each_member(n)
+		if (!n->life || !n->life->configured || n->view.connected != n->peers)
+			return false;
+	for_each_member(n)
+		for_each_volume(v) {
+			if (!n->diskless && (!good(n, v) || n->vol[v].behind))
+				return false;
+			for_each_id(peer, n->peers) {
+				const struct node *m = world.node[peer];
+
+				if (n->view.vol[v].repl[peer] != DRBD_R_ESTABLISHED || net_is_cut(n, m))
+					return false;
+				if (!m->diskless && (!replicates_to(n, v, peer) ||
+				    (!n->diskless && !drbd_uuid_equal(current_uuid_of(n, v), current_uuid_of(m, v)))))
+					return false;
+			}
+		}
+	return !net_loss_unnoticed();
+}
+
+/* What happened before the cluster was whole again excuses nothing that happens afterwards. */
+static void expire_excuses(void)
+{
+	if (world.split_brain || !all_in_one_generation())
+		return;
+	for_each_volume(v)
+		diverged[v] = forked[v] = false;
+	new_generation_lost = false;
+	unsent_uuid = 0;
+	unguarded = NULL;
+}
+
 /* Called for each state event, and before each verdict. */
 void judge_observe(void)
 {
@@ -458,9 +501,13 @@ void judge_observe(void)
 		}
 		track_who_is_behind(v);
 	}
+	for_each_io(io)
+		if (!io->end && io->servers)
+			io->servers &= servers_of(io->life->node, io->vol);
 	if (signature == before)
 		return;
 	before = signature;
+	expire_excuses();
 	find_excuses(false);
 	for_each_io(w)
 		check_tracked(w);
@@ -584,16 +631,31 @@ void judge_split_brain(struct node *n, int peer, bool by_policy)
 			"n%d reports one with n%d, but %s", n->id, peer,
 			guarded() ? "only one side can have completed writes" : "no node was used that another Primary had left behind");
 	if (by_policy)
-		return judge_discard();
+		return judge_discard(ID(n) | ID(world.node[peer]));
 	world.count[N_SPLIT] += !world.split_brain;
 	world.split_brain = true;
 }
 
-/* The operator or a policy gives up one side of a split brain. What is left to judge is that the disks end up equal. */
-void judge_discard(void)
+/* The operator or a policy gives up one side of a split brain. What all possible @winners have is not given up. */
+void judge_discard(u32 winners)
 {
 	for_each_io(w)
-		w->excuse = "a split brain was resolved";
+		for_each_id(id, winners)
+			if (!world.node[id]->diskless && !has(world.node[id], w))
+				w->excuse = "a split brain was resolved";
+}
+
+/* "Divergence is detected": neither side is overwritten. */
+void judge_both_sides_kept(void)
+{
+	for_each_io(w) {
+		bool kept = world.ruined || !must_survive(w);
+
+		for_each_member(n)
+			kept = kept || has(n, w);
+		if (!kept)
+			failure("write lost in a split brain", "no disk has %s", io_text(w));
+	}
 }
 
 /* "Recovery": with protocols A and B, a crashed Primary and its successor @n, which has had no request, only connect after a demotion. */
@@ -665,13 +727,23 @@ void judge_force(struct node *n)
 
 /* ---- requests ---- */
 
+/* Has @n, or one of its peers, yet to notice the loss of a link? */
+static bool loss_unnoticed_by(const struct node *n)
+{
+	for_each_id(id, ID(n) | n->view.connected)
+		for_each_id(peer, world.node[id]->view.connected)
+			if (!net_alive_since(world.node[id], world.node[peer]))
+				return true;
+	return false;
+}
+
 /* A node reads its old data until it notices that it is cut off, and a Secondary may lag behind the Primary. */
 static bool may_be_stale(const struct io *io)
 {
 	for_each_member(n)
 		if (io->read_only && n->view.primary && n != io->life->node && !net_alive_since(n, io->life->node))
 			return true;
-	return diverged[io->vol] || (stale(io->life->node, io->vol) && (!guarded() || net_loss_unnoticed()));
+	return diverged[io->vol] || (stale(io->life->node, io->vol) && (!guarded() || loss_unnoticed_by(io->life->node)));
 }
 
 /* Any request on a Primary, even a read, starts a generation of its own. */
@@ -694,6 +766,15 @@ static void note_use(const struct io *io)
 	track_who_is_behind(io->vol);
 }
 
+/* A request only fails if its node lacks the role, quorum, or a good disk. */
+static void check_error(const struct io *io)
+{
+	if (io->kind == IO_ZERO && *world.net_conf.integrity_alg)	/* not offered */
+		return;
+	if (io->servers && io->sector + io->count <= get_capacity(sim_minor_disk(minor_of(io->life, io->vol))))
+		failure("request fails without a cause", "%s, with the good disks 0x%x", io_text(io), io->servers);
+}
+
 void judge_submit(struct io *io)
 {
 	judge_observe();
@@ -701,6 +782,7 @@ void judge_submit(struct io *io)
 	io->start_time = sim_now();
 	io->tenure = io->life->tenure;
 	io->offered = good_disks_of(io->life->node, io->vol);
+	io->servers = servers_of(io->life->node, io->vol);
 	/* With protocol A, it completes even if the connection is dead already. */
 	for_each_id(peer, PROTOCOL == DRBD_PROTOCOL_A ? io->life->node->view.connected : 0)
 		if (replicates_to(io->life->node, io->vol, peer))
@@ -725,7 +807,7 @@ static void check_read(struct io *read, const u8 *data)
 
 			if (as_new_as(stamp, at, w))
 				continue;
-			if (!read->may_be_stale && !may_be_stale(read))
+			if ((w->life == read->life && !writer_gone(w)) || (!read->may_be_stale && !may_be_stale(read)))
 				failure(w->life == read->life && !writer_gone(w) ? "stale read on the writer" :
 					stale(read->life->node, read->vol) ? "stale read despite quorum or fencing" :
 					"stale read after a takeover", "%s returns %s in sector %llu, but %s was acknowledged%s",
@@ -760,7 +842,7 @@ static void check_durable(struct io *w, const struct io *by)
 	}
 	w->flushed = true;
 	snprintf(when, sizeof(when), "when %s completes", io_text(by));
-	for_each_id(id, diverged[w->vol] ? 0 : disks)
+	for_each_id(id, disks)
 		expect_on(world.node[id], w, true, "flush or FUA not durable", when);
 }
 
@@ -830,7 +912,7 @@ void judge_complete(struct io *io, bool ok, const u8 *data)
 		return;
 	note_use(io);
 	if (!ok)
-		return;
+		return check_error(io);
 	for_each_member(m)
 		if (!io->read_only && m->view.primary && m != io->life->node && m->view.vol[io->vol].disk <= DRBD_D_INCONSISTENT &&
 		    !(m->view.connected & ID(io->life->node) && io->life->node->view.connected & ID(m)))
@@ -944,6 +1026,8 @@ bool judge_at_rest(struct repair *repair)
 			if (n->diskless)
 				continue;
 			first = first ?: n;
+			if (repair && !drbd_uuid_equal(current_uuid_of(first, v), current_uuid_of(n, v)))
+				failure("UUIDs differ at rest", "n%d and n%d, volume %d", first->id, n->id, v);
 			for_each_io(w)
 				if (w->vol == v && must_survive(w))
 					expect_on(n, w, false, diverged[v] ? "divergence not detected" : "write lost", "at rest");

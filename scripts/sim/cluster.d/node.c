@@ -391,10 +391,15 @@ static bool take_down(struct life *life)
 
 void node_down(struct life *life, void *unused)
 {
+	bool had_peers;
+
 	if (!app_close(life, 30 * SEC) || life->busy)
 		return;
 	life->busy = true;
-	take_down(life);
+	had_peers = life->res && !xa_empty(&life->res->connections);
+	if (!take_down(life) && had_peers && !life->dead && !life->res->explicit_primary &&
+	    life->res->st.s.old.role == DRBD_ROLE_PRIMARY && xa_empty(&life->res->connections))
+		failure("a refused down leaves a Primary without peers", "%s", life->name);
 	life->busy = false;
 }
 

@@ -387,8 +387,11 @@ static void do_resume(struct life *life, struct step *s)
 		ADMIN(life, 0, NONE, resume_io);
 }
 
+static bool discarded;	/* a step has used --discard-my-data */
+
 static void do_connect(struct life *life, struct step *s)
 {
+	discarded |= flag(s, "discard");
 	if (life->configured)
 		ADMIN(life, NONE, s->peer->id, connect,
 		      &(struct drbd_connect_parms){ .tentative = flag(s, "tentative"), .discard_my_data = flag(s, "discard") });
@@ -495,6 +498,7 @@ static void do_attach(struct life *life, struct step *s)
 	if (life->busy || !life->configured)
 		return;
 	life->busy = true;
+	discarded |= flag(s, "discard");
 	node_attach(life, s->vol, flag(s, "discard"));
 	life->busy = false;
 }
@@ -1085,8 +1089,12 @@ static void force_job(struct life *life, void *unused)
 
 static void audit_job(struct life *life, void *unused)
 {
-	if (succeeded(ADMIN(life, NONE, NONE, primary, false)))
+	int rv = ADMIN(life, NONE, NONE, primary, false);
+
+	if (succeeded(rv))
 		app_read_back(life, 32);
+	else if (!world.partial_mesh && !life->node->view.primaries)
+		failure("no promotion at rest", "%s gets %d", life->name, rv);
 }
 
 static bool app_is_open(const struct life *life)
@@ -1245,21 +1253,15 @@ static const char *why_not_apart(void)
 	return UNREST("disconnect does not end in StandAlone", "n%d and n%d", victim->id, winner->id);
 }
 
-/* As split-brain.rst says. Returns false if that is not the simple case of two disks. */
+/* As split-brain.rst says; all other disks are victims. Returns false if no node has good data on all volumes. */
 static bool resolve_split_brain(void)
 {
+	int candidates = 0;
+	u32 disks = 0;
 	const char *why;
 
-	for_each_member(n) {
-		if (n->diskless)
-			continue;
-		if (winner && victim)
-			return false;
-		*(winner ? &victim : victim || draw(2) ? &winner : &victim) = n;
-	}
-	if (!winner || !victim || world.ruined || world.partial_mesh || world.net_conf.fencing_policy)
+	if (world.ruined || world.partial_mesh)
 		return false;
-	say(1, "-- the split brain is resolved in favor of n%d", winner->id);
 	for (int round = 0; round < 2; round++) {
 		judge_observe();
 		for_each_member(n) {
@@ -1274,19 +1276,42 @@ static bool resolve_split_brain(void)
 			unrest_failure(why, "after a split brain");
 	}
 	judge_observe();
-	for_each_volume(v)
-		if (winner->view.vol[v].disk != DRBD_D_UP_TO_DATE || victim->view.vol[v].disk < DRBD_D_INCONSISTENT)
+	for_each_member(n) {
+		bool usable = true;
+
+		if (!n->life || !n->life->configured)
 			return false;
-	why = wait_for(why_not_apart, 60 * SEC);
-	if (why)
-		unrest_failure(why, "after a split brain");
-	judge_discard();
-	job_start(victim->life, "connect", discard_job, winner);
-	job_start(winner->life, "connect", connect_job, victim);
-	why = wait_for(why_not_discarded, 30 * SEC);
-	if (why)
-		unrest_failure(why, "two disks, both Secondary");
-	return come_to_rest(false, "the split brain is resolved");
+		if (n->diskless)
+			continue;
+		disks |= ID(n);
+		for_each_volume(v) {
+			if (n->view.vol[v].disk < DRBD_D_INCONSISTENT)
+				return false;
+			usable &= n->view.vol[v].disk == DRBD_D_UP_TO_DATE;
+		}
+		if (usable && !draw(++candidates))
+			winner = n;
+	}
+	if (!winner)
+		return false;
+	say(1, "-- the split brain is resolved in favor of n%d", winner->id);
+	judge_discard(ID(winner));
+	for_each_id(id, disks & ~ID(winner)) {
+		victim = world.node[id];
+		why = wait_for(why_not_apart, 60 * SEC);
+		if (why)
+			unrest_failure(why, "after a split brain");
+		job_start(victim->life, "connect", discard_job, winner);
+		job_start(winner->life, "connect", connect_job, victim);
+		why = wait_for(why_not_discarded, 30 * SEC);
+		if (why)
+			unrest_failure(why, "all are Secondary");
+	}
+	if (come_to_rest(false, "the split brain is resolved"))
+		return true;
+	if (world.split_brain)
+		failure("a split brain returns", "after all disks were resynced from n%d", winner->id);
+	return false;
 }
 
 static const char *why_not_gone(void)
@@ -1360,7 +1385,7 @@ static void finish(void)
 	}
 	/* If the schedule has resolved it, the disks must be equal in the end. */
 	if (world.split_brain && !apart) {
-		judge_discard();
+		judge_discard(world.nodes);
 		world.split_brain = false;
 	}
 	world.hostile = 0;
@@ -1370,8 +1395,11 @@ static void finish(void)
 	if (fine && primaries == 1 && !stale && !world.partial_mesh)
 		fine = come_to_rest(true, "the faults have ended; the Primary stays");
 	fine = fine && come_to_rest(false, "the faults have ended; all are Secondary");
-	if (world.split_brain)
+	if (world.split_brain) {
+		if (!discarded)
+			judge_both_sides_kept();
 		fine = resolve_split_brain();
+	}
 	for_each_member(n) {
 		if (!fine || pick-- > 0 || may_lack_redundancy(n))
 			continue;

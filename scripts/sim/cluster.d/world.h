@@ -141,6 +141,7 @@ struct io {
 	u64 start_time;
 	bool acked, flushed;
 	bool split;			/* into several requests, which complete one by one */
+	u32 servers;			/* good disks that could have served it all along */
 	bool may_be_stale;		/* of a read */
 	const char *excuse;		/* why this write may be lost */
 	u32 offered;			/* nodes with a good disk when it was submitted */
@@ -346,7 +347,8 @@ void judge_disk_write(struct node *n, int vol, u32 stamp);
 void judge_power_off(struct node *n);
 bool judge_give_up(struct node *n, int vol, const char *how);
 void judge_replace(struct node *n);
-void judge_discard(void);
+void judge_discard(u32 winners);
+void judge_both_sides_kept(void);
 void judge_ruin(const char *why);
 void judge_detach_ended(struct node *n, int vol);
 void judge_split_brain(struct node *n, int peer, bool by_policy);
