@@ -369,8 +369,14 @@ int drbd_invalidate_peer(struct drbd_cmd *cmd, bool reset_bitmap)
 	if (!drbd_get_ldev(pd->dev))
 		return DRBD_ERR_NO_DISK;
 	rv = drbd_invalidate_start_resync(cmd, pd, false, reset_bitmap);
-	if (rv == DRBD_SS_NEED_CONNECTION && reset_bitmap)
-		rv = drbd_invalidate_disconnected_peer(cmd, pd);
+	if (rv == DRBD_SS_NEED_CONNECTION && reset_bitmap) {
+		/* An auto-demote would cancel the new UUID. */
+		rv = DRBD_ERR_INTR;
+		if (!mutex_lock_interruptible(&pd->dev->res->open)) {
+			rv = drbd_invalidate_disconnected_peer(cmd, pd);
+			mutex_unlock(&pd->dev->res->open);
+		}
+	}
 	drbd_put_ldev(pd->dev);
 	return rv;
 }

@@ -46,6 +46,9 @@ static void drbd_role_modify(struct drbd_resource *res,
 			if (role->flags & DRBD_ROLE_OUTDATE_PEERS)
 				pd->new.forced_out = pd->new.repl == DRBD_R_OFF;
 		}
+		/* Fencing proves nothing for a disk that is known to be bad. */
+		if (!role->force && s->dev[d].new.disk != DRBD_D_CONSISTENT)
+			continue;
 		disk = drbd_promote_own_disk(role->flags, s->dev[d].new.disk,
 					     good);
 		if (disk == s->dev[d].new.disk)
@@ -433,6 +436,21 @@ static bool drbd_fence_awaits_resync(struct drbd_resource *res)
 	return target;
 }
 
+/* Would each volume have good data if all absent peers were fenced? */
+static bool drbd_fence_yields_data(struct drbd_resource *res)
+{
+	const struct drbd_state_vector *s = &res->st.s;
+	unsigned int d;
+
+	guard(spinlock_irq)(&res->st.lock);
+	for (d = 0; d < s->ndev; d++) {
+		if (s->dev[d].old.disk != DRBD_D_CONSISTENT &&
+		    !drbd_state_has_good_data(s, d, DRBD_OLD))
+			return false;
+	}
+	return true;
+}
+
 /* Fence unreachable peers, and return the next step. */
 static enum drbd_role_step drbd_role_fence_peers(struct drbd_resource *res,
 						 struct drbd_role_change *role,
@@ -444,6 +462,8 @@ static enum drbd_role_step drbd_role_fence_peers(struct drbd_resource *res,
 	struct drbd_connection *conn;
 	enum drbd_role_step step;
 
+	if (unknown && !drbd_fence_yields_data(res))
+		return DRBD_ROLE_FAIL;
 	/* After the loss of a Primary, that resync is usually short. */
 	if (!unknown)
 		wait_event_interruptible_timeout(res->st.wait,

@@ -1471,8 +1471,8 @@ int drbd_force_new_current_uuid(struct drbd_cmd *cmd,
 		drbd_fail_disk(dev);
 		rv = DRBD_ERR_IO_MD_DISK;
 	}
-	if (rv == DRBD_NO_ERROR)
-		drbd_md_sync(dev);
+	if (rv == DRBD_NO_ERROR && drbd_md_sync(dev))
+		rv = DRBD_ERR_IO_MD_DISK;
 	mutex_unlock(&dev->generation);
 	/* Only a disk without a history may be declared UpToDate this way. */
 	if (rv != DRBD_NO_ERROR || !shortcut)

@@ -498,7 +498,7 @@ static int fence_peer(struct life *life, struct node *peer)
 		if (life->dead)
 			return FENCE_FAILED;
 		for_each_volume(v)
-			if (!has_good_data(n, v, peer))
+			if (!world.blind_fencing && !has_good_data(n, v, peer))
 				return FENCE_FAILED;
 		if (peer->view.primary) {
 			if (world.net_conf.fencing_policy != DRBD_FENCING_RESOURCE_AND_STONITH || !draw(3))

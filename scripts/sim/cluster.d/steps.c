@@ -188,6 +188,7 @@ static void do_allow(struct step *s)
 	world.overlap |= flag(s, "overlap");
 	world.reckless |= flag(s, "reckless");
 	world.may_force |= flag(s, "force");
+	world.blind_fencing |= flag(s, "blind");
 }
 
 /* ---- expectations, and the start ---- */
@@ -900,6 +901,7 @@ static const struct verb verbs[] = {
 	{ "option", "ww", "any option of drbdsetup, in the kernel's units, on all nodes", do_option, .setup = true },
 	{ "world", "w#", "{net,disk,helper}-latency in us (the mean; a delay is up to 20 times that), helper-minimum in us (added to it), net-buffer in KiB, net-buffer-bytes, spare-slots, protocol version, workers of a workqueue", do_world, .setup = true },
 	{ "allow", "w", "torn blocks; lossy: a failed flush drops the cache; overlap of requests; reckless: the last good disk may fail; "
+	  "blind: fence-peer does not check that its node has good data; "
 	  "force: the operator at the end follows \"All disks Outdated\"", do_allow, .setup = true },
 	{ "start", " [day0] [sync] [invalidate]",
 	  "create, connect, and skip the initial sync, or only begin it; invalidate: as with 8.4", do_start },

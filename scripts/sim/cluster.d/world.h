@@ -175,7 +175,7 @@ struct world {
 	struct drbd_peer_device_conf peer_conf;
 	u64 net_latency, net_buffer, disk_latency, helper_latency, helper_minimum;
 	u64 max_protocol;		/* each node takes its peers for no newer than this */
-	bool day0, torn, lossy, overlap, reckless, may_force, partial_mesh;
+	bool day0, torn, lossy, overlap, reckless, may_force, blind_fencing, partial_mesh;
 	int hostile;			/* how dense the mutations are, up to 1000 */
 	int nomem;			/* allocations of 100 that fail */
 	u64 nomem_until;
