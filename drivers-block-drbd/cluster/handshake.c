@@ -925,6 +925,10 @@ drbd_repl_from_peer_state(struct drbd_peer_device *pd, enum drbd_disk disk,
 	    r.d.strategy != DRBD_TARGET_SET_BITMAP &&
 	    r.bitmap.op == DRBD_BITMAP_KEEP)
 		return repl;
+	/* The promotion of our target has raised the disk of another volume. */
+	if (!attach && drbd_repl_is_source(repl) &&
+	    drbd_repl_is_target(state->conn) && r.repl == DRBD_R_WF_BITMAP_S)
+		return repl;
 	drbd_bm_apply_handshake(pd, &r);
 	*neg = r.repl;	/* the result for a Negotiating local disk */
 	return r.repl;

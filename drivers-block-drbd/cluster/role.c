@@ -436,6 +436,25 @@ static bool drbd_fence_awaits_resync(struct drbd_resource *res)
 	return target;
 }
 
+/* A connected peer is not fenced, and its detached disk cannot be compared. */
+static bool drbd_detached_peer_may_be_newer(const struct drbd_state_vector *s,
+					    unsigned int d)
+{
+	unsigned int c;
+
+	for (c = 0; c < s->nconn; c++) {
+		const struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
+		u32 slot = s->dev[d].slot_flags[s->conn[c].node_id];
+
+		if (pd->bitmap && pd->old.disk < DRBD_D_INCONSISTENT &&
+		    slot & DRBD_MDF_PEER_FENCING &&
+		    slot & DRBD_MDF_PEER_DEVICE_SEEN &&
+		    !(slot & DRBD_MDF_PEER_OUTDATED))
+			return true;
+	}
+	return false;
+}
+
 /* Would each volume have good data if all absent peers were fenced? */
 static bool drbd_fence_yields_data(struct drbd_resource *res)
 {
@@ -444,7 +463,8 @@ static bool drbd_fence_yields_data(struct drbd_resource *res)
 
 	guard(spinlock_irq)(&res->st.lock);
 	for (d = 0; d < s->ndev; d++) {
-		if (s->dev[d].old.disk != DRBD_D_CONSISTENT &&
+		if ((s->dev[d].old.disk != DRBD_D_CONSISTENT ||
+		     drbd_detached_peer_may_be_newer(s, d)) &&
 		    !drbd_state_has_good_data(s, d, DRBD_OLD))
 			return false;
 	}
@@ -806,7 +826,7 @@ static bool drbd_fence_sample_state(struct drbd_connection *conn,
 	struct drbd_resource *res = conn->res;
 	const struct drbd_state_vector *s = &res->st.s;
 	int c = drbd_states_conn(&res->st, conn->node_id);
-	bool good = s->ndev;
+	bool good = s->ndev, unproven = false;
 	unsigned int d;
 
 	lockdep_assert_held(&conn->res->st.lock);
@@ -827,6 +847,8 @@ static bool drbd_fence_sample_state(struct drbd_connection *conn,
 
 		fc->best_disk = max(fc->best_disk, s->dev[d].old.disk);
 		good &= drbd_state_has_good_data(s, d, DRBD_OLD);
+		unproven |= s->dev[d].old.disk == DRBD_D_CONSISTENT &&
+			    !drbd_state_has_good_data(s, d, DRBD_OLD);
 		fc->best_pdsk =
 			max(fc->best_pdsk, drbd_state_pd(s, d, c)->old.disk);
 		fc->intentional_diskless &= dev &&
@@ -835,6 +857,9 @@ static bool drbd_fence_sample_state(struct drbd_connection *conn,
 	/* With a bad disk, a Primary goes on writing to a third one. */
 	if (fc->primary && good && !fc->intentional_diskless)
 		fc->best_disk = DRBD_D_UP_TO_DATE;
+	/* An UpToDate volume says nothing about one that is only Consistent. */
+	if (!fc->primary && unproven)
+		fc->best_disk = DRBD_D_CONSISTENT;
 	return true;
 }
 

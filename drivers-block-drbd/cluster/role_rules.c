@@ -117,8 +117,8 @@ enum drbd_role_step drbd_role_step_after_wait(struct drbd_role_change *change,
 
 /*
  * The step after fencing @tried peers, of which @failed were not fenced.
- * Fencing all DUnknown peers proves that none can have newer data; if there was
- * no such peer, nothing is proven.
+ * Fencing all DUnknown peers proves that none can have newer data; if this
+ * promotion has fenced no peer, nothing is proven.
  */
 enum drbd_role_step drbd_role_step_after_fence(struct drbd_role_change *change,
 					       unsigned int tried,
@@ -127,7 +127,7 @@ enum drbd_role_step drbd_role_step_after_fence(struct drbd_role_change *change,
 	if (tried && !failed)
 		change->fenced = true;
 	if (change->fencing_unknown) {
-		if (!tried || failed)
+		if (!change->fenced || failed)
 			return DRBD_ROLE_FAIL;
 		change->flags |= DRBD_ROLE_LOCAL_UP_TO_DATE;
 	} else if (failed && change->force) {

@@ -171,6 +171,13 @@ enum drbd_rv drbd_twopc_propose_remote(struct drbd_states *st,
 
 		if (!all && msg->volume != dev->volume)
 			continue;
+		/*
+		 * A promotion does not say which disks it raises. A wrong guess
+		 * would raise our Outdated disk too, so wait for the P_STATE.
+		 */
+		if (all && st->s.ndev > 1 && pd->old.disk == DRBD_D_OUTDATED &&
+		    drbd_twopc_role_value(msg) == DRBD_ROLE_PRIMARY)
+			continue;
 		/* Don't outdate a disk that is already in a worse state. */
 		if (change.mask & DRBD_STATE_DISK &&
 		    !(disconnect && dev->old.disk < DRBD_D_OUTDATED))

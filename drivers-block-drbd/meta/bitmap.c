@@ -407,6 +407,22 @@ static void drbd_set_peer_flags(struct drbd_device *dev, int node, u32 flags)
 }
 
 /*
+ * Have the next attach set all bits for @node, or for all with DRBD_NO_NODE.
+ * The caller holds a reference to the failed disk, whose release stores this.
+ */
+void drbd_bm_fill_at_attach(struct drbd_device *dev, int node)
+{
+	int i;
+
+	guard(spinlock_irq)(&dev->res->st.lock);
+	for (i = 0; i < DRBD_NODES; i++) {
+		if (node == DRBD_NO_NODE || node == i)
+			drbd_set_peer_flags(dev, i, dev->uuids.slots[i].flags |
+						    DRBD_MDF_PEER_FULL_SYNC);
+	}
+}
+
+/*
  * A superblock can be written at any time, also by a detach. So a slot that has
  * got the UUID of another one has DRBD_MDF_PEER_FULL_SYNC while its bits are
  * @pending. An attach that finds this flag sets all bits.
@@ -516,7 +532,8 @@ int drbd_volume_forget_peer(struct drbd_device *dev, int node, u32 keep)
 		dev->rivals = 0;
 	drbd_set_peer_flags(dev, node, dev->uuids.slots[node].flags);
 	spin_unlock_irq(&dev->res->st.lock);
-	drbd_md_sync(dev);
+	if (drbd_md_sync(dev))
+		err = -EIO;
 out:
 	drbd_put_ldev(dev);
 	return err;

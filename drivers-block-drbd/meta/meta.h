@@ -246,6 +246,7 @@ void drbd_bm_slot_merge(struct drbd_device *dev, int from, u32 slots);
 
 int drbd_volume_assign_slot(struct drbd_device *dev, int node);
 int drbd_volume_forget_peer(struct drbd_device *dev, int node, u32 keep);
+void drbd_bm_fill_at_attach(struct drbd_device *dev, int node);
 void drbd_bm_mark_copies(struct drbd_device *dev,
 			 const struct drbd_bitmap_moves *moves, bool pending);
 void drbd_volume_move_bitmaps(struct drbd_device *dev,

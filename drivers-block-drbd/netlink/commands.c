@@ -829,6 +829,16 @@ static int drbd_outdate_change(struct drbd_cmd *cmd)
 	return rv;
 }
 
+/* A disk that has failed meanwhile may not have stored a successful change. */
+static int drbd_check_stored(struct drbd_device *dev, int rv)
+{
+	guard(spinlock_irq)(&dev->res->st.lock);
+	if (rv >= DRBD_SS_SUCCESS && rv < DRBD_NO_ERROR &&
+	    drbd_req_disk(dev) <= DRBD_D_FAILED)
+		return DRBD_ERR_IO_MD_DISK;
+	return rv;
+}
+
 static int drbd_adm_outdate(struct drbd_cmd *cmd)
 {
 	int rv = drbd_outdate_change(cmd);
@@ -838,11 +848,7 @@ static int drbd_adm_outdate(struct drbd_cmd *cmd)
 	 * commands need not wait for the disk, so res->admin is not held.
 	 */
 	drbd_md_sync(cmd->device);
-	guard(spinlock_irq)(&cmd->device->res->st.lock);
-	if (rv >= DRBD_SS_SUCCESS && rv < DRBD_NO_ERROR &&
-	    drbd_req_disk(cmd->device) <= DRBD_D_FAILED)
-		return DRBD_ERR_IO_MD_DISK;
-	return rv;
+	return drbd_check_stored(cmd->device, rv);
 }
 
 static int drbd_adm_resize(struct drbd_cmd *cmd,
@@ -858,7 +864,8 @@ static int drbd_adm_invalidate(struct drbd_cmd *cmd,
 {
 	CLASS(drbd_admin, admin)(cmd, cmd->device->res);
 
-	return admin.err ?: drbd_invalidate(cmd, parms);
+	return admin.err ?:
+	       drbd_check_stored(cmd->device, drbd_invalidate(cmd, parms));
 }
 
 static int drbd_adm_new_current_uuid(struct drbd_cmd *cmd,
@@ -873,7 +880,9 @@ static int drbd_adm_invalidate_peer(struct drbd_cmd *cmd, bool reset_bitmap)
 {
 	CLASS(drbd_admin, admin)(cmd, cmd->peer_device->dev->res);
 
-	return admin.err ?: drbd_invalidate_peer(cmd, reset_bitmap);
+	return admin.err ?:
+	       drbd_check_stored(cmd->peer_device->dev,
+				 drbd_invalidate_peer(cmd, reset_bitmap));
 }
 
 static int drbd_adm_start_verify(struct drbd_cmd *cmd,

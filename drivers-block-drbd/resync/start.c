@@ -411,7 +411,8 @@ void drbd_resync_fill_bitmap(struct drbd_device *dev, int node)
 				  true);
 	/* Request a flush; the superblock may have been written already. */
 	atomic_inc_return_release(&dev->bits_set);
-	drbd_bitmap_write(dev);
+	if (!drbd_bitmap_write(dev))
+		drbd_bm_fill_at_attach(dev, node);
 }
 
 /*

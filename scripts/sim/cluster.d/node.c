@@ -535,6 +535,8 @@ int node_helper(char **argv, char **envp)
 		sim_sleep(100 * MSEC);
 	sim_sleep(world.helper_minimum + draw_delay(world.helper_latency));
 	if (!strcmp(argv[1], "fence-peer")) {
+		if (life->node->fence_exit)
+			return life->node->fence_exit << 8;
 		/* The other handler may be waiting for the command that runs this one. */
 		for (int tries = 0; fencing; tries++, sim_sleep(50 * MSEC))
 			if (tries == 100)

@@ -240,6 +240,10 @@ static void do_expect(struct step *s)
 	for_each_volume(v)
 		if (flag(s, "uptodate") && s->node->view.vol[v].disk != DRBD_D_UP_TO_DATE)
 			why = UNREST("not as expected: not UpToDate", "n%d/%d", s->node->id, v);
+	if (flag(s, "stale") && s->node->view.vol[0].disk == DRBD_D_UP_TO_DATE)
+		why = UNREST("not as expected: UpToDate", "n%d", s->node->id);
+	if (flag(s, "full") && s->node->life && s->node->life->resynced < world.sectors[0])
+		why = UNREST("not as expected: no full resync", "n%d", s->node->id);
 	for_each_id(peer, s->node->peers)
 		if (flag(s, "mirrored") && s->node->view.vol[0].peer_disk[peer] != DRBD_D_UP_TO_DATE)
 			why = UNREST("not as expected: a peer is not UpToDate", "n%d", s->node->id);
@@ -805,6 +809,11 @@ static void do_fail(struct step *s)
 				   flag(s, "meta") ? FAIL_META : FAIL_WRITE] = s->number[0];
 }
 
+static void do_fence_exit(struct step *s)
+{
+	s->node->fence_exit = s->number[0];
+}
+
 static void do_stuck(struct step *s)
 {
 	strscpy(s->node->stuck_helper, s->word[2]);
@@ -907,9 +916,9 @@ static const struct verb verbs[] = {
 	  "create, connect, and skip the initial sync, or only begin it; invalidate: as with 8.4", do_start },
 	{ "wait", "#", "ms", do_wait },
 	{ "settle", "", "wait until all is in sync, or nothing happens for 5 s", do_settle },
-	{ "expect", "n# [primary] [quorum] [secondary] [connected] [alone] [idle] [failed] [served] [good] [synced] [uptodate] [mirrored] [diskless] [partial] [once] [marked] [unmarked] [alg] [steady] [compatible] [ordered] [prompt]",
+	{ "expect", "n# [primary] [quorum] [secondary] [connected] [alone] [idle] [failed] [served] [good] [synced] [uptodate] [stale] [full] [mirrored] [diskless] [partial] [once] [marked] [unmarked] [alg] [steady] [compatible] [ordered] [prompt]",
 	  "fail unless it is so after ms; idle: no request or peek is pending; failed: one has; served: none has; good: never outdated or resynced; "
-	  "synced: no disk is Inconsistent; uptodate: all are UpToDate; diskless: volume 0 is; "
+	  "synced: no disk is Inconsistent; uptodate: all are UpToDate; stale: volume 0 is not; diskless: volume 0 is; full: not partial; "
 	  "mirrored: takes volume 0 of all peers for UpToDate; partial: has received less than the size of volume 0; once: at most a quarter more than that; "
 	  "marked: has bits in volume 0; unmarked: has none; alg: verify-alg is unchanged; steady: no P_STATE has contradicted the role of its last COMMIT; "
 	  "compatible: has sent no UUIDs that only this driver would understand; "
@@ -975,6 +984,7 @@ static const struct verb verbs[] = {
 	{ "heal", "", "undo all cuts, and boot all nodes", do_heal },
 	{ "fail", "nv# [read] [write] [flush] [meta]", "so many of the next such requests", do_fail },
 	{ "hang", "n#", "the disks, for ms", do_hang },
+	{ "fence-exit", "n#", "its fence-peer does nothing, and returns this", do_fence_exit },
 	{ "stuck", "nw", "this helper does not return before the end of the schedule", do_stuck },
 	{ "nomem", "## [rescuer]", "per cent of allocations fail, for ms; rescuer: each workqueue runs one item at a time", do_nomem },
 	{ "hostile", "#", "draw some types of packets; mutate and forge those, with a density of up to 1000", do_hostile },
@@ -1370,7 +1380,7 @@ static void finish(void)
 		loads[n_loads]->done = true;
 	world.nomem = 0;
 	for_each_member(n) {
-		n->hangs_until = n->refuses_until = n->stuck_helper[0] = 0;
+		n->hangs_until = n->refuses_until = n->stuck_helper[0] = n->fence_exit = 0;
 		for_each_id(peer, n->peers)
 			for (int stream = 0; stream < 2; stream++)
 				net_stall(n->id, peer, stream, 0);

@@ -91,6 +91,7 @@ struct node {
 	u32 peers;			/* those in its configuration */
 	u32 writers;			/* peers whose writes may be in its cache */
 	u64 hangs_until, refuses_until;
+	int fence_exit;			/* if set, all that fence-peer does */
 	char stuck_helper[32];		/* does not return */
 	u64 disk_lag, net_lag[DRBD_NODES][DRBD_STREAMS];	/* added to each delay */
 	struct life *life;		/* NULL while the power is off */
