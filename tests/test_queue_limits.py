@@ -184,6 +184,28 @@ def test_larger_blocks_while_mounted(cluster, mounter, how):
     finish(lab, resource)
 
 
+def test_mount_during_the_attach_of_larger_blocks(cluster):
+    """The disk is also refused if the device is only opened while its metadata is being read."""
+    lab, resource = bring_up(cluster, LOOP, lambda node: node.sh(f"losetup {LOOP} /dev/vda"))
+    node = lab[0]
+    resource.primary(node)
+    node.sh(f"mkfs.ext4 -q -b 1024 -E nodiscard {resource.device} 4M")
+    node.sh(f"drbdadm detach {resource.name} && drbdadm apply-al {resource.name} && losetup -b 4096 {LOOP}")
+    meta = node.dm_create("meta", "/dev/vdb")
+    node.sh("dmsetup suspend meta")
+    attach = node.spawn(f"drbdsetup attach 0 {LOOP} {meta} flexible")
+    node.wait_until("grep -qs drbd_md_io_wait /proc/[0-9]*/stack")
+    node.sh(f"mount {resource.device} /mnt && dmsetup resume meta")
+    assert "logical block size of 4096, but the device is open with 512" in attach.wait().err
+    disks(resource, node, "Diskless")
+    node.sh("echo data > /mnt/file && sync /mnt/file && umount /mnt")
+    node.wait_until("dmsetup remove meta")
+    node.sh(f"drbdadm attach {resource.name}")
+    in_sync(lab, resource)
+    resource.secondary(node)
+    finish(lab, resource)
+
+
 @long
 def test_larger_blocks_behind_a_peer(cluster):
     """A Secondary accepts the disk that the diskless Primary refuses, and still serves the small reads of that."""

@@ -125,6 +125,7 @@ struct drbd_attach_ctx {
 	bool discard_my_data;
 	bool meta_failed;		/* the error is from the meta device */
 	struct drbd_backing *backing;	/* NULL once the device owns it */
+	unsigned int block_size;	/* logical block size of @backing */
 	struct drbd_md_attach md;
 	struct drbd_md_error_info why;
 	bool attaching;			/* the disk state has left Diskless */
@@ -136,11 +137,22 @@ static int drbd_attach_refuse(struct drbd_attach_ctx *a)
 	return a->why.err;
 }
 
+static int drbd_attach_check_block_size(struct drbd_attach_ctx *a)
+{
+	unsigned int own = queue_logical_block_size(a->dev->disk->queue);
+
+	if (!READ_ONCE(a->dev->block_size_fixed) || a->block_size <= own)
+		return DRBD_NO_ERROR;
+	drbd_cmd_text(a->cmd,
+		      "%s has a logical block size of %u, but the device is open with %u",
+		      a->conf.backing_dev, a->block_size, own);
+	return DRBD_ERR_INVALID_REQUEST;
+}
+
 static int drbd_attach_open_backing(struct drbd_attach_ctx *a)
 {
 	const char *path = a->meta_failed ? a->conf.meta_dev :
 					    a->conf.backing_dev;
-	unsigned int block;
 	int err;
 
 	swap(a->backing, a->opened);
@@ -165,16 +177,8 @@ static int drbd_attach_open_backing(struct drbd_attach_ctx *a)
 			      a->conf.backing_dev, err);
 		return DRBD_ERR_OPEN_DISK;
 	}
-	block = bdev_logical_block_size(drbd_data_bdev(a->backing));
-	if (READ_ONCE(a->dev->block_size_fixed) &&
-	    block > queue_logical_block_size(a->dev->disk->queue)) {
-		drbd_cmd_text(a->cmd,
-			      "%s has a logical block size of %u, but the device is open with %u",
-			      a->conf.backing_dev, block,
-			      queue_logical_block_size(a->dev->disk->queue));
-		return DRBD_ERR_INVALID_REQUEST;
-	}
-	return DRBD_NO_ERROR;
+	a->block_size = bdev_logical_block_size(drbd_data_bdev(a->backing));
+	return drbd_attach_check_block_size(a);
 }
 
 static void drbd_attach_init_md_check(struct drbd_attach_ctx *a)
@@ -631,6 +635,10 @@ static int drbd_attach_setup_disk(struct drbd_attach_ctx *a)
 	if ((dev->actlog.al.disabled || dev->sb.complete) && drbd_md_sync(dev))
 		return DRBD_ERR_IO_MD_DISK;
 	drbd_update_limits(dev);
+	/* The device may have been opened since the first check. */
+	err = drbd_attach_check_block_size(a);
+	if (err != DRBD_NO_ERROR)
+		return err;
 	if (set_capacity_and_notify(dev->disk, size))
 		drbd_info(dev, "size is %llu KiB\n", size / 2);
 	return DRBD_NO_ERROR;

@@ -436,9 +436,12 @@ static bool drbd_fence_awaits_resync(struct drbd_resource *res)
 	return target;
 }
 
-/* A connected peer is not fenced, and its detached disk cannot be compared. */
-static bool drbd_detached_peer_may_be_newer(const struct drbd_state_vector *s,
-					    unsigned int d)
+/*
+ * A connected peer whose detached disk may be newer, or DRBD_NO_NODE. It is not
+ * fenced, and its disk cannot be compared.
+ */
+static int drbd_find_detached_peer(const struct drbd_state_vector *s,
+				   unsigned int d)
 {
 	unsigned int c;
 
@@ -450,25 +453,32 @@ static bool drbd_detached_peer_may_be_newer(const struct drbd_state_vector *s,
 		    slot & DRBD_MDF_PEER_FENCING &&
 		    slot & DRBD_MDF_PEER_DEVICE_SEEN &&
 		    !(slot & DRBD_MDF_PEER_OUTDATED))
-			return true;
+			return s->conn[c].node_id;
 	}
-	return false;
+	return DRBD_NO_NODE;
 }
 
 /* Would each volume have good data if all absent peers were fenced? */
-static bool drbd_fence_yields_data(struct drbd_resource *res)
+static bool drbd_fence_yields_data(struct drbd_resource *res,
+				   struct drbd_cmd *cmd)
 {
 	const struct drbd_state_vector *s = &res->st.s;
+	int node = DRBD_NO_NODE;
 	unsigned int d;
 
-	guard(spinlock_irq)(&res->st.lock);
-	for (d = 0; d < s->ndev; d++) {
-		if ((s->dev[d].old.disk != DRBD_D_CONSISTENT ||
-		     drbd_detached_peer_may_be_newer(s, d)) &&
-		    !drbd_state_has_good_data(s, d, DRBD_OLD))
-			return false;
+	scoped_guard(spinlock_irq, &res->st.lock) {
+		for (d = 0; d < s->ndev && node == DRBD_NO_NODE; d++) {
+			if (drbd_state_has_good_data(s, d, DRBD_OLD))
+				continue;
+			if (s->dev[d].old.disk != DRBD_D_CONSISTENT)
+				return false;
+			node = drbd_find_detached_peer(s, d);
+		}
 	}
-	return true;
+	if (node != DRBD_NO_NODE && cmd)
+		drbd_cmd_text(cmd, "the detached disk of node %d may be newer",
+			      node);
+	return node == DRBD_NO_NODE;
 }
 
 /* Fence unreachable peers, and return the next step. */
@@ -482,7 +492,7 @@ static enum drbd_role_step drbd_role_fence_peers(struct drbd_resource *res,
 	struct drbd_connection *conn;
 	enum drbd_role_step step;
 
-	if (unknown && !drbd_fence_yields_data(res))
+	if (unknown && !drbd_fence_yields_data(res, cmd))
 		return DRBD_ROLE_FAIL;
 	/* After the loss of a Primary, that resync is usually short. */
 	if (!unknown)
