@@ -671,6 +671,22 @@ static bool refuses_crashed_primary(const struct node *n)
 	return false;
 }
 
+/* "Recovery": with protocol A, a Primary without a good disk does not go on with peers that may lack writes which it has completed. */
+static bool is_ahead_of_all_disks(const struct node *n, int vol)
+{
+	bool may_lack = !n->diskless;
+
+	if (PROTOCOL != DRBD_PROTOCOL_A || !n->view.primary || good_disks_of(n, vol))
+		return false;
+	for_each_io(w)
+		if (w->life == n->life && w->vol == vol && w->excuse)
+			return true;
+	for_each_member(m)
+		if (may_lack && m->view.vol[vol].disk > DRBD_D_INCONSISTENT)
+			may_lack = !drbd_uuid_equal(current_uuid_of(m, vol), uuids_of(n, vol)->exposed);
+	return may_lack;
+}
+
 /*
  * A Primary has crashed with a UUID that its peer never got, and the configuration does not let it go back. Until its successor @n
  * has had a request, it "counts as newer instead, and may not connect until the new one is demoted". It outdates its disk if it
@@ -683,6 +699,9 @@ bool judge_must_demote(const struct node *n)
 
 	if (refuses_crashed_primary(n))
 		return true;
+	for_each_volume(v)
+		if (is_ahead_of_all_disks(n, v))
+			return true;
 	if (!n->view.primary || !new_generation_lost ||
 	    (world.max_protocol >= 124 && (decided || (!world.net_conf.two_primaries && PROTOCOL != DRBD_PROTOCOL_A))))
 		return false;
