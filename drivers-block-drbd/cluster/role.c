@@ -251,6 +251,27 @@ static void drbd_role_log_force(struct drbd_resource *res,
 		drbd_warn(res, "forced demotion\n");
 }
 
+/*
+ * With protocols A and B, a lost Primary has completed writes that may still be
+ * on their way to our backing device. A local read would overtake them.
+ */
+static bool drbd_lost_peer_writes_pending(struct drbd_resource *res)
+{
+	const struct drbd_state_vector *s = &res->st.s;
+	struct drbd_connection *conn;
+	unsigned int c;
+
+	guard(spinlock_irq)(&res->st.lock);
+	for (c = 0; s->old.role != DRBD_ROLE_PRIMARY && c < s->nconn; c++) {
+		conn = xa_load(&res->connections, s->conn[c].node_id);
+		if (conn && s->conn[c].old.cstate != DRBD_C_CONNECTED &&
+		    conn->conf.wire_protocol != DRBD_PROTOCOL_C &&
+		    !list_empty(&conn->in.order))
+			return true;
+	}
+	return false;
+}
+
 static enum drbd_rv drbd_try_set_role(struct drbd_resource *res,
 				      struct drbd_role_change *role,
 				      struct drbd_local_change *own)
@@ -266,8 +287,13 @@ static enum drbd_rv drbd_try_set_role(struct drbd_resource *res,
 		/* The backoff grows with each attempt. */
 		.req.attempt = own->req.attempt,
 	};
-	if (role->flags & DRBD_ROLE_LOCAL_UP_TO_DATE)
+	if (role->primary && drbd_lost_peer_writes_pending(res))
+		return DRBD_SS_IN_TRANSIENT_STATE;
+	if (role->flags & DRBD_ROLE_LOCAL_UP_TO_DATE) {
 		own->flags |= DRBD_CHG_FORCE_UP_TO_DATE;
+		/* A queued P_STATE would revert the disk state of the COMMIT. */
+		drbd_states_flush(&res->st);
+	}
 	if (role->flags & DRBD_ROLE_OUTDATE_PEERS)
 		own->flags |= DRBD_CHG_FORCE_QUORUM;
 	if (role->flags & DRBD_ROLE_IGNORE_OPENERS)

@@ -310,6 +310,8 @@ static bool has_newest_alone(const struct node *n, int vol)
 	return n->view.primary;
 }
 
+static u32 raised[ARRAY_SIZE(forked)];	/* nodes promoted from Consistent since the cluster was last whole */
+
 static void observe_volume(struct node *n, int v)
 {
 	const struct volume_view *view = &n->view.vol[v];
@@ -321,7 +323,10 @@ static void observe_volume(struct node *n, int v)
 	if (view->disk <= DRBD_D_INCONSISTENT && view->disk != DRBD_D_ATTACHING && view->disk != DRBD_D_NEGOTIATING)
 		r->faulty = false;
 	/* The promotion of a Consistent disk starts a generation without any request. */
-	forked[v] |= r->consistent && n->view.primary && !r->primary && view->disk == DRBD_D_UP_TO_DATE && !guarded() && stale(n, v);
+	if (r->consistent && n->view.primary && !r->primary && view->disk == DRBD_D_UP_TO_DATE && !guarded()) {
+		forked[v] |= stale(n, v) || raised[v] & ~ID(n);
+		raised[v] |= ID(n);
+	}
 	r->consistent = view->disk == DRBD_D_CONSISTENT;
 	r->primary = n->view.primary;
 	r->lowered |= r->good_since && (view->disk == DRBD_D_OUTDATED || view->disk == DRBD_D_INCONSISTENT);
@@ -463,6 +468,7 @@ static void expire_excuses(void)
 		return;
 	for_each_volume(v)
 		diverged[v] = forked[v] = false;
+	memset(raised, 0, sizeof(raised));
 	new_generation_lost = false;
 	unsent_uuid = 0;
 	unguarded = NULL;
