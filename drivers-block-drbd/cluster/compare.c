@@ -105,7 +105,7 @@ static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 		    !drbd_repl_is_target(env.peer[i].repl))
 			continue;
 		h->other_source = i;
-		/* The peer was sent the UUID of this one. */
+		/* drbd_uuid_to_send() reports the UUID of the active source. */
 		if (env.peer[i].repl == DRBD_R_SYNC_TARGET)
 			break;
 	}

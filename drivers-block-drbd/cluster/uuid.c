@@ -830,7 +830,7 @@ static void drbd_detect_finished_resyncs(struct drbd_peer_device *pd)
 	dev->md_dirty |= moves->changed || moves->clear;
 	drbd_bm_mark_obsolete(dev, moves->obsolete | moves->clear);
 	/*
-	 * A node may have moved on, and cleared bits in a resync to the disk
+	 * A node with newer data may have cleared bits in a resync to the disk
 	 * that ours has replaced. Only our bits still cover those blocks.
 	 */
 	moves->clear &= ~dev->unmet;

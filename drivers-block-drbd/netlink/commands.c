@@ -1310,7 +1310,7 @@ static int drbd_resource_down(struct drbd_cmd *cmd, struct drbd_resource *res)
 
 	/*
 	 * Wait for an open that began before going_down was set. Its promotion
-	 * could succeed just because we disconnect from the Primary.
+	 * could otherwise succeed halfway, and leave a Primary without peers.
 	 */
 	if (mutex_lock_interruptible(&res->open))
 		return DRBD_ERR_INTR;
