@@ -148,6 +148,8 @@ bool drbd_uuid_generations_tied(const struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, int from);
 bool drbd_uuid_rotation_crossed(const struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, int from);
+u64 drbd_uuid_stale_peers(const struct drbd_uuids *ids,
+			  const struct drbd_uuid_env *env);
 bool drbd_uuid_outdated_by(const struct drbd_uuids *ids,
 			   const struct drbd_uuid_env *env, u64 seen);
 bool drbd_uuid_outdated_at_connect(const struct drbd_uuids *ids,

@@ -340,6 +340,29 @@ static bool left_behind_by_primary(const struct drbd_uuids *ids,
 	       drbd_uuid_is_behind(ids, view->current_uuid);
 }
 
+/*
+ * Mask of the peers that count as UpToDate, although our disk has left theirs
+ * behind. That is so from the end of our resync from a node that they do not
+ * reach, until they have compared their UUIDs with ours. A Primary that works
+ * on such a disk diverges from us, so we must not adopt its new UUID.
+ */
+u64 drbd_uuid_stale_peers(const struct drbd_uuids *ids,
+			  const struct drbd_uuid_env *env)
+{
+	u64 nodes = 0;
+	int n;
+
+	for (n = 0; env->disk == DRBD_D_UP_TO_DATE && n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *peer = &env->peer[n];
+
+		if (peer->disk == DRBD_D_UP_TO_DATE && peer->uuids &&
+		    ids->slots[n].uuid &&
+		    !drbd_peer_has_uuid(peer->uuids, ids->current_uuid))
+			nodes |= drbd_node_mask(n);
+	}
+	return nodes;
+}
+
 /* Returns the DRBD_RECV_* actions; call after drbd_uuid_store(). */
 unsigned int drbd_uuid_received(const struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, int from,
@@ -359,6 +382,10 @@ unsigned int drbd_uuid_received(const struct drbd_uuids *ids,
 		return todo | DRBD_RECV_DROP;
 	if (ctx->two_primaries && view->flags & DRBD_UUID_FLAG_NEW_DATAGEN &&
 	    uuid_rotation_forks(ids, env, from, ctx->last))
+		return DRBD_RECV_FORK;
+	if (!ctx->had_two_primaries &&
+	    view->flags & DRBD_UUID_FLAG_NEW_DATAGEN &&
+	    drbd_uuid_stale_peers(ids, env) & drbd_node_mask(from))
 		return DRBD_RECV_FORK;
 	if (ctx->had_two_primaries && left_behind_by_primary(ids, env, peer))
 		todo |= DRBD_RECV_OUTDATE;
@@ -541,6 +568,10 @@ unsigned int drbd_uuid_received_current(struct drbd_uuids *ids,
 	if (todo & DRBD_RECV_NEW_CURRENT && drbd_uuid_is_valid(last) &&
 	    !drbd_uuid_equal(last, ids->current_uuid) &&
 	    *weak & ~drbd_node_mask(from) & drbd_uuid_good_primaries(env))
+		return DRBD_RECV_FORK;
+	if (todo & DRBD_RECV_NEW_CURRENT &&
+	    !drbd_uuid_equal(last, ids->current_uuid) &&
+	    drbd_uuid_stale_peers(ids, env) & ~*weak)
 		return DRBD_RECV_FORK;
 	/* The Primary may assume that we adopt it; tell it that we do not. */
 	if (unknown && peer->role == DRBD_ROLE_PRIMARY &&

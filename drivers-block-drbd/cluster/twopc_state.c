@@ -13,6 +13,7 @@
 #include "../state/log.h"
 #include "../state/vector_rules.h"
 #include "cluster.h"
+#include "handshake_rules.h"
 #include "twopc_rules.h"
 
 /*
@@ -237,6 +238,29 @@ static bool twopc_promotion_too_early(struct drbd_resource *res,
 	return false;
 }
 
+/* Could the initiator become Primary on older data than ours? */
+static noinline_for_stack bool
+twopc_promotes_stale_data(struct drbd_resource *res,
+			  const struct drbd_twopc_msg *msg)
+{
+	struct drbd_uuid_env env;
+	struct drbd_device *dev;
+	unsigned long volume;
+	u64 stale;
+
+	if (drbd_twopc_role_value(msg) != DRBD_ROLE_PRIMARY)
+		return false;
+	xa_for_each(&res->devices, volume, dev) {
+		drbd_volume_uuid_env(dev, &env);
+		stale = drbd_uuid_stale_peers(&dev->uuids, &env);
+		if (env.peer[msg->initiator].disk == DRBD_D_UP_TO_DATE)
+			stale &= drbd_node_mask(msg->initiator);
+		if (stale && drbd_uuid_stable(&env))
+			return true;
+	}
+	return false;
+}
+
 /*
  * After a resize, the replication state stays Established until the resync of
  * the new area starts. A verify would cancel that start.
@@ -277,6 +301,8 @@ enum drbd_rv drbd_twopc_check_remote(struct drbd_resource *res,
 	if (rv == DRBD_SS_SUCCESS)
 		rv = drbd_change_check(&chg);
 	if (rv == DRBD_SS_SUCCESS && twopc_promotion_too_early(res, msg))
+		rv = DRBD_SS_IN_TRANSIENT_STATE;
+	if (rv == DRBD_SS_SUCCESS && twopc_promotes_stale_data(res, msg))
 		rv = DRBD_SS_IN_TRANSIENT_STATE;
 	if (rv == DRBD_SS_SUCCESS && twopc_verify_too_early(res, msg))
 		rv = DRBD_SS_RESYNC_RUNNING;

@@ -645,10 +645,12 @@ void judge_split_brain(struct node *n, int peer, bool by_policy)
 /* The operator or a policy gives up one side of a split brain. What all possible @winners have is not given up. */
 void judge_discard(u32 winners)
 {
-	for_each_io(w)
+	for_each_io(w) {
+		w->missed = NULL;
 		for_each_id(id, winners)
 			if (!world.node[id]->diskless && !has(world.node[id], w))
 				w->excuse = "a split brain was resolved";
+	}
 }
 
 /* "Divergence is detected": neither side is overwritten. */
@@ -871,6 +873,29 @@ static void check_durable(struct io *w, const struct io *by)
 		expect_on(world.node[id], w, true, "flush or FUA not durable", when);
 }
 
+/* The last write of another Primary that had completed before @w began, and that the disks below @w do not have */
+static const struct io *missed_before(const struct io *w)
+{
+	const struct node *n = w->life->node;
+	const struct io *missed = NULL;
+
+	for_each_io(old) {
+		if (old->vol != w->vol || old->life == w->life || !must_survive(old) || old->dropped || !precedes(old, w))
+			continue;
+		for_each_id(id, good(n, w->vol) ? ID(n) : good_disks_of(n, w->vol))
+			if (!has(world.node[id], old))
+				missed = old;
+	}
+	return missed;
+}
+
+/* "Divergence is detected": it is not enough that the disks end up with the writes of both sides. A file system would be corrupt. */
+static void check_not_merged(const struct io *w)
+{
+	if (w->missed && must_survive(w) && must_survive(w->missed) && !world.ruined)
+		failure("diverged data was merged", "%s was made without %s, and neither side was given up", io_text(w), io_text(w->missed));
+}
+
 static void check_write(struct io *w)
 {
 	struct node *n = w->life->node;
@@ -887,6 +912,8 @@ static void check_write(struct io *w)
 			no_quorum_since / SEC, no_quorum_since % SEC / USEC);
 	if (!must_survive(w))
 		return;
+	if (diverged[w->vol])
+		w->missed = missed_before(w);
 	for_each_id(peer, n->view.connected)
 		if (replicates_to(n, w->vol, peer) || n->view.vol[w->vol].repl[peer] == DRBD_R_AHEAD ||
 		    (PROTOCOL != DRBD_PROTOCOL_C && n->view.vol[w->vol].repl[peer] == DRBD_R_SYNC_SOURCE && good(world.node[peer], w->vol)))
@@ -1069,5 +1096,7 @@ bool judge_at_rest(struct repair *repair)
 		}
 		diverged[v] = forked[v] = false;
 	}
+	for_each_io(w)
+		check_not_merged(w);
 	return equal;
 }
