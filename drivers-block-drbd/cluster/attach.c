@@ -311,6 +311,10 @@ static void drbd_attach_load_uuids(struct drbd_device *dev)
 	ids->previous = 0;
 	ids->max_peers = sb->layout.bm_max_peers;
 	for (i = 0; i < DRBD_NODES; i++) {
+		struct drbd_peer_device *pd = drbd_device_peer(dev, i);
+
+		if (pd && !pd->discard_uuid)
+			pd->discard_uuid = sb->current_uuid;
 		ids->slots[i] = (struct drbd_uuid_slot) {
 			.uuid = sb->peers[i].bitmap_uuid,
 			.dagtag = sb->peers[i].bitmap_dagtag,

@@ -255,7 +255,7 @@ static void drbd_role_log_force(struct drbd_resource *res,
  * With protocols A and B, a lost Primary has completed writes that may still be
  * on their way to our backing device. A local read would overtake them.
  */
-static bool drbd_lost_peer_writes_pending(struct drbd_resource *res)
+bool drbd_lost_peer_writes_pending(struct drbd_resource *res)
 {
 	const struct drbd_state_vector *s = &res->st.s;
 	struct drbd_connection *conn;
@@ -537,6 +537,9 @@ static enum drbd_role_step drbd_role_fence_peers(struct drbd_resource *res,
 				      "peer %s (id: %d) could not be fenced",
 				      conn->conf.name, conn->node_id);
 	}
+	/* A peer may have connected without its disk meanwhile. */
+	if (unknown && !drbd_fence_yields_data(res, cmd))
+		return DRBD_ROLE_FAIL;
 	step = drbd_role_step_after_fence(role, tried, failed);
 	if (role->split_brain)
 		drbd_warn(res, "Forced into split brain situation!\n");

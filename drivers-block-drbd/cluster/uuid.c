@@ -833,7 +833,7 @@ static void drbd_detect_finished_resyncs(struct drbd_peer_device *pd)
 	 * A node with newer data may have cleared bits in a resync to the disk
 	 * that ours has replaced. Only our bits still cover those blocks.
 	 */
-	moves->clear &= ~dev->unmet;
+	moves->clear &= ~dev->uncompared;
 	drbd_bm_mark_copies(dev, moves, true);
 	for (i = 0; i < DRBD_NODES; i++) {
 		if (!(moves->changed & drbd_node_mask(i)))

@@ -134,12 +134,6 @@ bool drbd_read_prefers_remote(enum drbd_read_policy policy, u64 sector,
  * the write. And a peer write does not wait for a resync read that came later.
  */
 
-static bool iv_is_app_write(const struct drbd_interval_state *i)
-{
-	return i->kind == DRBD_INTERVAL_LOCAL_WRITE ||
-	       i->kind == DRBD_INTERVAL_PEER_WRITE;
-}
-
 static bool iv_is_resync(const struct drbd_interval_state *i)
 {
 	return i->kind == DRBD_INTERVAL_RESYNC_WRITE ||
@@ -148,7 +142,7 @@ static bool iv_is_resync(const struct drbd_interval_state *i)
 
 static bool iv_is_write(const struct drbd_interval_state *i)
 {
-	return iv_is_app_write(i) || i->kind == DRBD_INTERVAL_RESYNC_WRITE;
+	return drbd_iv_is_app_write(i) || i->kind == DRBD_INTERVAL_RESYNC_WRITE;
 }
 
 static bool iv_same_peer(const struct drbd_interval_state *a,
@@ -211,7 +205,7 @@ static bool interval_blocks(const struct drbd_interval_state *new,
 	if (new->kind == DRBD_INTERVAL_PEER_WRITE &&
 	    iv_follows_peer_writes(old) && interval_older(new, old))
 		return false;
-	if (iv_is_app_write(new) && iv_is_resync(old))
+	if (drbd_iv_is_app_write(new) && iv_is_resync(old))
 		return old->flags & DRBD_INTERVAL_RECEIVED ||
 		       !iv_same_peer(new, old);
 	return new->kind == DRBD_INTERVAL_RESYNC_WRITE &&
@@ -254,7 +248,7 @@ enum drbd_conflict drbd_interval_conflict(const struct drbd_interval_state *new,
  */
 void drbd_interval_unblock(struct drbd_interval_state *i)
 {
-	if (iv_is_app_write(i))
+	if (drbd_iv_is_app_write(i))
 		i->flags |= DRBD_INTERVAL_SUBMITTED;
 }
 

@@ -92,6 +92,12 @@ struct drbd_interval_state {
 	u64 serial;	/* insertion order in the tree, 0 if not inserted yet */
 };
 
+static inline bool drbd_iv_is_app_write(const struct drbd_interval_state *i)
+{
+	return i->kind == DRBD_INTERVAL_LOCAL_WRITE ||
+	       i->kind == DRBD_INTERVAL_PEER_WRITE;
+}
+
 /* Effect of an existing interval on a new one */
 enum drbd_conflict {
 	DRBD_CONFLICT_NONE,	/* no conflict */

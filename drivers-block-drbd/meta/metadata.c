@@ -299,7 +299,7 @@ void drbd_device_state_changed(struct drbd_device *dev)
 			dev->forgotten &= ~drbd_node_mask(s->conn[c].node_id);
 		if (!drbd_both_up_to_date(s, d, c))
 			continue;
-		dev->unmet &= ~drbd_node_mask(s->conn[c].node_id);
+		dev->uncompared &= ~drbd_node_mask(s->conn[c].node_id);
 		dev->crash_owed &= ~drbd_node_mask(s->conn[c].node_id);
 		dev->write_failed &= ~drbd_node_mask(s->conn[c].node_id);
 		if (!drbd_oos_from_writes(dev, s->conn[c].node_id)) {

@@ -71,7 +71,7 @@ static void swap_device_nodes(struct drbd_device *dev)
 	dev->forgotten = swap_mask_nodes(dev->forgotten);
 	dev->rivals = swap_mask_nodes(dev->rivals);
 	dev->synced = swap_mask_nodes(dev->synced);
-	dev->unmet = swap_mask_nodes(dev->unmet);
+	dev->uncompared = swap_mask_nodes(dev->uncompared);
 	dev->settled = swap_mask_nodes(dev->settled);
 }
 

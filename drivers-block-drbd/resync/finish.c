@@ -178,7 +178,7 @@ static void drbd_resync_adopt_uuids(struct drbd_peer_device *pd,
 	drbd_volume_uuid_env(dev, &env);
 	dev->md_dirty = true;
 	dev->synced &= ~drbd_node_mask(pd->conn->node_id);
-	dev->unmet = ~drbd_node_mask(pd->conn->node_id);
+	dev->uncompared = ~drbd_node_mask(pd->conn->node_id);
 	/* An outdate command and unacked writes concern the old generation. */
 	if (!drbd_uuid_equal(dev->uuids.current_uuid, pd->uuids.current_uuid)) {
 		dev->outdated = false;

@@ -186,9 +186,7 @@ static bool drbd_rs_blocks_write(struct list_head *requests)
 			continue;
 		while ((iv = drbd_interval_next(rs->pd->dev, rs->iv.first,
 						rs->bytes, iv))) {
-			if (iv->waiting &&
-			    (iv->st.kind == DRBD_INTERVAL_LOCAL_WRITE ||
-			     iv->st.kind == DRBD_INTERVAL_PEER_WRITE) &&
+			if (iv->waiting && drbd_iv_is_app_write(&iv->st) &&
 			    drbd_interval_conflict(&iv->st, &rs->iv.st, false) ==
 			    DRBD_CONFLICT_WAIT)
 				return true;

@@ -559,7 +559,7 @@ struct drbd_connection {
  * @grown: the peer may still start the resync of a grown area, which we then
  *   join: P_SIZES grew the device, or we were to be the source of that area
  * @claim_later: ask drbd_uuid_claims_newer() again once the peer is stable
- * @discard_uuid: our current UUID at the connect command, or 0 without a disk
+ * @discard_uuid: our current UUID at the connect command or the next attach
  * @no_claim: handshake: our bits for the peer are left to a recheck
  * @catches_up: the resync from the peer is a reconciliation resync
  * @unreconciled: we would have been the source of a reconciliation, but another

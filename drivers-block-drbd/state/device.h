@@ -193,7 +193,7 @@ struct drbd_read_counters {
  * @added_at: when new-minor told the connected peers of it, in jiffies
  * @partial: by node id, the bitmap UUID for which drbd_bm_mark_partial_nodes()
  *   has last marked its slot [S]
- * @unmet: nodes that this disk has not been in sync with since it was last
+ * @uncompared: nodes that this disk has not been in sync with since it was last
  *   resynced [S]
  * @suspended: nesting count of internal suspensions, which block admission [S]
  * @read_left: peers not yet used in this round of remote reads [S]
@@ -313,7 +313,7 @@ struct drbd_device {
 	u64 raised_until;
 	unsigned long added_at;
 	u64 partial[DRBD_NODES];
-	u64 unmet;
+	u64 uncompared;
 	unsigned int suspended;
 	u64 read_left;
 	bool read_toggle;
