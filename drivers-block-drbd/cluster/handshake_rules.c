@@ -74,8 +74,12 @@ static bool bitmap_covers(const struct drbd_handshake *h, u64 uuid)
 		return true;
 	if (h->csums || !since || !drbd_uuid_in_history(h->c.ids->history, uuid))
 		return false;
-	/* If the peer tracks us too, @uuid may have lost a split brain. */
-	if (drbd_uuid_is_valid(ours) && !drbd_uuid_equal(ours, uuid))
+	/*
+	 * If the peer tracks us too, @uuid may have lost a split brain. Its own
+	 * bitmap then has to cover the changes since the same generation.
+	 */
+	if (drbd_uuid_is_valid(ours) && !drbd_uuid_equal(ours, uuid) &&
+	    !drbd_uuid_equal(ours, since))
 		return false;
 	/* A sync target does not have the current UUID that it has sent. */
 	if (drbd_uuid_equal(since, h->c.view->current_uuid))

@@ -174,13 +174,13 @@ void app_submit(struct life *life, const struct io *request)
 	job_start(life, "request", io_job, io);
 }
 
-/* Read where the last so many writes went. */
+/* Read where the last so many writes went, including those that have failed. */
 void app_read_back(struct life *life, unsigned int writes)
 {
 	for (u32 i = n_ios; i-- && writes;) {
 		const struct io *w = ios[i];
 
-		if (!w->acked || (w->kind != IO_WRITE && w->kind != IO_ZERO))
+		if (!w->end || (w->kind != IO_WRITE && w->kind != IO_ZERO))
 			continue;
 		app_submit(life, &(struct io){ .kind = IO_READ, .vol = w->vol, .sector = w->sector,
 					       .count = min(w->count, 64ULL) });

@@ -647,6 +647,8 @@ void judge_discard(u32 winners)
 {
 	for_each_io(w) {
 		w->missed = NULL;
+		free(w->seen);
+		w->seen = NULL;
 		for_each_id(id, winners)
 			if (!world.node[id]->diskless && !has(world.node[id], w))
 				w->excuse = "a split brain was resolved";
@@ -819,9 +821,62 @@ void judge_submit(struct io *io)
 	note_use(io);
 }
 
+static bool same_tenure(const struct io *a, const struct io *b)
+{
+	return a->life == b->life && a->tenure == b->tenure;
+}
+
+/* Were all writes to @sector those of earlier Primaries? Then @read has decided which of them count. */
+static bool settled_by(const struct io *read, u64 sector)
+{
+	bool written = false;
+
+	for_each_io(w) {
+		if (w->kind == IO_READ || !covers(w, read->vol, sector))
+			continue;
+		if (!precedes(w, read) || same_tenure(w, read) || w->kind == IO_DISCARD || w->dropped)
+			return false;
+		written = true;
+	}
+	return written;
+}
+
+/* "Stable reads": a Primary has recovered from what it found, and has built on that with a write of its own. */
+static void check_still_there(const struct io *read, const struct node *n)
+{
+	bool built_on = false;
+
+	for_each_io(w)
+		built_on |= same_tenure(w, read) && w->vol == read->vol && precedes(read, w) && must_survive(w);
+	for (u64 at = read->sector; built_on && covers(read, read->vol, at); at++) {
+		u32 then = read->seen[at - read->sector], now = disk_stamp(n->vol[read->vol].data, at, false);
+
+		if (now != then && settled_by(read, at))
+			failure("data changes after it was read", "%s returned %s in sector %llu; at rest, n%d has %s",
+				io_text(read), stamp_text(then), at, n->id, stamp_text(now));
+	}
+}
+
+/* Does @n read from disks that are not connected to each other? They cannot have been reconciled. */
+static bool disks_apart(const struct node *n, int vol)
+{
+	u32 disks = good_disks_of(n, vol);
+
+	for_each_id(id, disks)
+		if (disks & ~(world.node[id]->view.connected | 1U << id))
+			return !good(n, vol);
+	return false;
+}
+
 static void check_read(struct io *read, const u8 *data)
 {
 	world.count[N_READS]++;
+	if (!read->read_only && !read->may_be_stale && !may_be_stale(read) && !world.net_conf.two_primaries &&
+	    !disks_apart(read->life->node, read->vol)) {
+		read->seen = calloc(read->count, sizeof(*read->seen));
+		for (u64 i = 0; i < read->count; i++)
+			read->seen[i] = stamp_of(data + i * SECTOR_SIZE, read->sector + i);
+	}
 	/* Further up, a volume that has grown may hold old metadata. */
 	for (u64 at = read->sector; at < MIN_SECTORS && covers(read, read->vol, at); at++)
 		if (stamp_of(data + (at - read->sector) * SECTOR_SIZE, at) == STAMP_GARBAGE)
@@ -1083,6 +1138,9 @@ bool judge_at_rest(struct repair *repair)
 			for_each_io(w)
 				if (w->vol == v && must_survive(w))
 					expect_on(n, w, false, diverged[v] ? "divergence not detected" : "write lost", "at rest");
+			for_each_io(read)
+				if (read->vol == v && read->seen && n == first)
+					check_still_there(read, n);
 			at = -1;
 			do
 				at = disk_first_difference(first->vol[v].data, n->vol[v].data, at + 1, sectors);

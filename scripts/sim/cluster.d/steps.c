@@ -593,6 +593,8 @@ static bool drop_disk(struct life *life, u64 ms, bool for_good)
 		if (n->diskless || !judge_give_up(n, v, "the disk is destroyed") ||
 		    !succeeded(ADMIN(life, v, NONE, detach, &(struct drbd_detach_parms){ .intentional_diskless = for_good })))
 			return false;
+	/* Or "up" would attach the old disk again. */
+	life->busy = true;
 	sim_sleep(ms * MSEC);
 	conf.bitmap = false;
 	for_each_id(peer, n->peers)
@@ -601,6 +603,7 @@ static bool drop_disk(struct life *life, u64 ms, bool for_good)
 			       ADMIN(world.node[peer]->life, v, n->id, peer_device_options, &change) == DRBD_ERR_INVALID_REQUEST)
 				sim_sleep(MSEC);
 	n->diskless = true;
+	life->busy = false;
 	return true;
 }
 

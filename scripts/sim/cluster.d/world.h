@@ -151,6 +151,7 @@ struct io {
 	u32 dropped;			/* nodes that lost it with their cache */
 	u32 ordered;			/* nodes on which it is known to be stable */
 	struct completion done;
+	u32 *seen;			/* by sector, what a Primary has read */
 	const struct io *missed;	/* see missed_before() */
 };
 
