@@ -984,6 +984,7 @@ static void handshake_now_split_test(struct kunit *test)
 	const struct hs_row rows[] = {
 		{ .self = XA, .disk = { UTD, UTD } },
 		{ .self = XD, .disk = { UTD, UTD } },
+		{ .self = XA, .disk = { OUT, OUT } },
 	};
 	struct drbd_compare_now r;
 	int i;

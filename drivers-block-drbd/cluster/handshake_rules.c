@@ -759,8 +759,8 @@ bool drbd_uuid_superseded(const struct drbd_uuids *ids, enum drbd_disk disk,
  * A node has become stable, and the UUIDs show a split brain with a peer that
  * stayed connected. If one disk is UpToDate, it has followed the Primary, and
  * becomes the source. Returns false if the nodes have to reconnect instead: if
- * both are UpToDate, or if the other disk may have writes that no other node
- * has. Unless quorum rules that out, a crashed Primary or a node with bits set
+ * both or neither are UpToDate, or if the other disk may have writes of its
+ * own. Unless quorum rules that out, a crashed Primary or a node with bits set
  * may have some. So may one that has cleared bits in a resync to the peer, as a
  * third node may have overwritten the peer since.
  */
@@ -770,9 +770,9 @@ static bool resolve_after_unstable(const struct drbd_handshake *h,
 	bool quorum = h->sb.quorum;
 	u64 loser = 0, bits = 0;
 
-	if (h->disk == DRBD_D_UP_TO_DATE && h->peer_disk == h->disk)
-		return d->strategy != DRBD_SPLIT_BRAIN &&
-		       d->strategy != DRBD_SPLIT_BRAIN_DISCONNECT;
+	if (min(h->disk, h->peer_disk) >= DRBD_D_OUTDATED &&
+	    (h->disk == DRBD_D_UP_TO_DATE) == (h->peer_disk == DRBD_D_UP_TO_DATE))
+		return !is_split_brain(d->strategy);
 	if (d->strategy != DRBD_SPLIT_BRAIN)
 		return true;
 	if (h->peer_disk == DRBD_D_UP_TO_DATE) {

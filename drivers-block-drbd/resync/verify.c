@@ -796,11 +796,13 @@ bool drbd_recheck_allowed(struct drbd_peer_device *pd)
 	    READ_ONCE(pd->dev->bm.verified) & drbd_recheck_slot_mask(pd))
 		return false;
 	/*
-	 * A Primary in protocol A may enable on-congestion and go Ahead at any
-	 * time. DRBD 9.3 drops the connection on a P_DATA_REQUEST while Ahead.
+	 * DRBD 9.3 drops the connection on a P_DATA_REQUEST while Ahead. The
+	 * peer does not tell its on-congestion policy, so assume it is ours.
+	 * If not, a disk that is Behind anyway may have to reconnect.
 	 */
 	return st->s.conn[c].old.peer_role != DRBD_ROLE_PRIMARY ||
-	       pd->conn->conf.wire_protocol != DRBD_PROTOCOL_A;
+	       pd->conn->conf.wire_protocol != DRBD_PROTOCOL_A ||
+	       pd->conn->conf.on_congestion != DRBD_CONGESTION_PULL_AHEAD;
 }
 
 /*
