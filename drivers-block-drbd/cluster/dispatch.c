@@ -129,6 +129,16 @@ static int drbd_rx_sync_param_88(struct drbd_connection *conn,
 	return drbd_rx_sync_param(conn, pd, p);
 }
 
+static int drbd_rx_write(struct drbd_connection *conn,
+			 struct drbd_peer_device *pd, struct drbd_packet *p)
+{
+	int rv = 0;
+
+	if (READ_ONCE(pd->resync.starting))
+		rv = drbd_resync_early_write(pd);
+	return rv ?: drbd_got_write(conn, pd, p);
+}
+
 /* Notify user space: whether we may be promoted depends on the peer's UUIDs. */
 static int drbd_notify_uuids_received(struct drbd_peer_device *pd, int rv)
 {
@@ -369,9 +379,9 @@ static const struct drbd_data_handler data_handlers[DRBD_NR_HANDLERS] = {
 
 	[DRBD_P_BARRIER] = { drbd_rx_barrier, DRBD_RX_IO },
 	[DRBD_P_DAGTAG] = { drbd_got_dagtag, DRBD_RX_IO },
-	[DRBD_P_DATA] = { drbd_got_write, DRBD_RX_IO },
-	[DRBD_P_TRIM] = { drbd_got_write, DRBD_RX_IO },
-	[DRBD_P_ZEROES] = { drbd_got_write, DRBD_RX_IO },
+	[DRBD_P_DATA] = { drbd_rx_write, DRBD_RX_IO },
+	[DRBD_P_TRIM] = { drbd_rx_write, DRBD_RX_IO },
+	[DRBD_P_ZEROES] = { drbd_rx_write, DRBD_RX_IO },
 	[DRBD_P_OUT_OF_SYNC] = { drbd_got_out_of_sync, DRBD_RX_IO },
 	[DRBD_P_DATA_REQUEST] = { drbd_got_data_request, DRBD_RX_IO },
 	[DRBD_P_DATA_REPLY] = { drbd_rx_data_reply, DRBD_RX_IO },

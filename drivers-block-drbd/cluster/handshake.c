@@ -989,7 +989,7 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 	enum drbd_rv rv;
 	int c, d, err;
 	s8 neg = DRBD_NEG_PENDING;
-	bool leaves_behind, stale, missed;
+	bool stale, missed;
 
 	spin_lock_irq(&st->lock);
 	sp = drbd_pd_state(pd);
@@ -999,8 +999,6 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 	}
 	own = drbd_req_state(pd->dev)->old.disk;
 	before = sp->old.repl;
-	leaves_behind = before == DRBD_R_BEHIND &&
-			drbd_repl_is_source(state->conn);
 	repl = sp->old.repl == DRBD_R_OFF ? DRBD_R_ESTABLISHED : sp->old.repl;
 	/* Quorum depends on the peer's last P_STATE, which is not in st->s. */
 	if ((own < DRBD_D_NEGOTIATING && pd->quorate != state->quorum) ||
@@ -1060,9 +1058,6 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 		sp->old.replication_early = true;
 		sp->new.replication_early = true;
 	}
-	/* The resync after Behind does not preserve write order. */
-	if (leaves_behind && st->s.dev[d].new.disk > DRBD_D_INCONSISTENT)
-		st->s.dev[d].new.disk = DRBD_D_INCONSISTENT;
 	if (st->s.dev[d].new.disk == DRBD_D_CONSISTENT &&
 	    drbd_outdated_by_primary(pd)) {
 		st->s.dev[d].new.disk = DRBD_D_OUTDATED;
@@ -1107,9 +1102,10 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 		drbd_uuids_reevaluate_state(pd, false);
 	drbd_reconnect_if_attached_outdated(pd, last_disk, disk);
 	drbd_md_sync(pd->dev);
-	if (leaves_behind) {
+	if (before == DRBD_R_BEHIND && drbd_repl_is_source(state->conn)) {
 		spin_lock_irq(&st->lock);
 		drbd_resync_start_direct(pd, true, 0);
+		pd->resync.starting = true;
 		spin_unlock_irq(&st->lock);
 	}
 	/* After a forced promotion, the peer has consider_resync set too. */

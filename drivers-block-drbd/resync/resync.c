@@ -141,6 +141,7 @@ static void drbd_target_send_bitmap(struct drbd_peer_device *pd)
 		return;
 	spin_lock_irq(&st->lock);
 	go = drbd_resync_repl(pd) == DRBD_R_WF_BITMAP_T;
+	r->starting = go && !drbd_conn_is_84(pd->conn);
 	spin_unlock_irq(&st->lock);
 	if (go) {
 		drbd_bitmap_write(pd->dev);
@@ -354,6 +355,7 @@ static void drbd_resync_stop(struct drbd_peer_device *pd)
 	r->start_direct = false;
 	r->helper_done = false;
 	r->helper_busy = false;
+	r->starting = false;
 	r->end_seen = false;
 	r->was_source = false;
 	/* P_PEERS_IN_SYNC can name the peer while it is away, too. */
@@ -557,6 +559,7 @@ static void drbd_resync_effect_atomic(struct drbd_peer_device *pd,
 		r->exchanged = drbd_pd_repl(pd) == DRBD_R_WF_BITMAP_S;
 		r->overtaken = true;
 		r->helper_done = false;
+		r->starting = false;
 		r->start_direct = false;
 		r->todo &= ~(DRBD_RESYNC_REPLY_BITMAP | DRBD_RESYNC_START);
 		break;

@@ -932,10 +932,52 @@ void drbd_resync_begin(struct drbd_peer_device *pd)
 	if (!(pd->resync.todo & DRBD_RESYNC_START)) {
 		pd->resync.start_direct = false;
 		pd->resync.helper_done = false;
+		pd->resync.starting = false;
 		pd->resync.end_seen = false;
 	}
 	spin_unlock_irq(&st->lock);
 	wake_up_all(&st->wait);
+}
+
+static bool drbd_target_has_old_data(struct drbd_peer_device *pd)
+{
+	enum drbd_repl repl = drbd_pd_repl(pd);
+
+	return pd->resync.starting &&
+	       (repl == DRBD_R_WF_BITMAP_T || repl == DRBD_R_BEHIND) &&
+	       drbd_req_disk(pd->dev) > DRBD_D_INCONSISTENT;
+}
+
+static bool drbd_target_awaits_helper(struct drbd_peer_device *pd)
+{
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	return drbd_target_has_old_data(pd) &&
+	       (!pd->resync.helper_done || pd->resync.helper_busy);
+}
+
+/*
+ * The source has started first, and replicates a write. That would spoil our
+ * old data, which is consistent. So wait for before-resync-target, which may
+ * take a snapshot, and mark the disk Inconsistent. The receiver cannot wait for
+ * the start itself, as that may need a COMMIT from further down the stream.
+ */
+int drbd_resync_early_write(struct drbd_peer_device *pd)
+{
+	struct drbd_change chg;
+
+	drbd_incoming_commit(pd->conn);
+	if (wait_event_interruptible(pd->dev->res->st.wait,
+				     !drbd_target_awaits_helper(pd)))
+		return -EINTR;
+	drbd_change_begin(&chg, &pd->dev->res->st, DRBD_CHG_HARD);
+	chg.cause = "start-resync";
+	if (drbd_target_has_old_data(pd))
+		drbd_req_state(pd->dev)->new.disk = DRBD_D_INCONSISTENT;
+	pd->resync.starting = false;
+	drbd_change_end(&chg);
+	drbd_md_sync(pd->dev);
+	/* The helper may have vetoed the resync. */
+	return drbd_conn_cstate(pd->conn) == DRBD_C_CONNECTED ? 0 : -ECONNRESET;
 }
 
 /*

@@ -311,6 +311,8 @@ struct drbd_resync {
 	bool start_direct;
 	/* earliest time for @start_direct, in jiffies */
 	unsigned long start_due;
+	/* target: the source may replicate, but our own start is pending */
+	bool starting;
 	/* the before-resync helper has been called for this start */
 	bool helper_done;
 	struct work_struct helper_work;	/* runs that helper */

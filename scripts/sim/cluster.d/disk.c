@@ -468,6 +468,15 @@ u64 disk_current_uuid(struct node *n, int vol)
 	return sb.current_uuid;
 }
 
+bool disk_is_consistent(struct node *n, int vol)
+{
+	struct drbd_md_area area;
+	struct drbd_sb sb;
+
+	sb_find(n, vol, &sb, &area);
+	return sb.flags & DRBD_MDF_CONSISTENT;
+}
+
 static void al_to_bitmap(struct node *n, int vol, const struct drbd_sb *sb, const struct drbd_md_area *area, u8 *bitmap)
 {
 	static u32 extents[4096];

@@ -804,6 +804,17 @@ static void check_error(const struct io *io)
 		failure("request fails without a cause", "%s, with the good disks 0x%x", io_text(io), io->servers);
 }
 
+/* Does @n read from disks that are not connected to each other? They cannot have been reconciled. */
+static bool disks_apart(const struct node *n, int vol)
+{
+	u32 disks = good_disks_of(n, vol);
+
+	for_each_id(id, disks)
+		if (disks & ~(world.node[id]->view.connected | 1U << id))
+			return !good(n, vol);
+	return false;
+}
+
 void judge_submit(struct io *io)
 {
 	judge_observe();
@@ -817,6 +828,7 @@ void judge_submit(struct io *io)
 		if (replicates_to(io->life->node, io->vol, peer))
 			io->offered |= 1U << peer;
 	io->may_be_stale = may_be_stale(io);
+	io->disks_apart = disks_apart(io->life->node, io->vol);
 	say(1, "%s", io_text(io));
 	note_use(io);
 }
@@ -857,22 +869,11 @@ static void check_still_there(const struct io *read, const struct node *n)
 	}
 }
 
-/* Does @n read from disks that are not connected to each other? They cannot have been reconciled. */
-static bool disks_apart(const struct node *n, int vol)
-{
-	u32 disks = good_disks_of(n, vol);
-
-	for_each_id(id, disks)
-		if (disks & ~(world.node[id]->view.connected | 1U << id))
-			return !good(n, vol);
-	return false;
-}
-
 static void check_read(struct io *read, const u8 *data)
 {
 	world.count[N_READS]++;
 	if (!read->read_only && !read->may_be_stale && !may_be_stale(read) && !world.net_conf.two_primaries &&
-	    !disks_apart(read->life->node, read->vol)) {
+	    !read->disks_apart && !disks_apart(read->life->node, read->vol)) {
 		read->seen = calloc(read->count, sizeof(*read->seen));
 		for (u64 i = 0; i < read->count; i++)
 			read->seen[i] = stamp_of(data + i * SECTOR_SIZE, read->sector + i);
@@ -1035,6 +1036,15 @@ void judge_complete(struct io *io, bool ok, const u8 *data)
 		check_write(io);
 }
 
+/* "Ordering": a disk that has missed a write gets no later one until its metadata says Inconsistent. */
+static void check_no_gap(struct node *n, const struct io *later)
+{
+	for_each_io(w)
+		if (w->vol == later->vol && same_tenure(w, later) && must_survive(w) && precedes(w, later) && !w->dropped &&
+		    !(w->expected & ID(n)) && !has(n, w) && !has(n, later) && disk_is_consistent(n, w->vol))
+			failure("old data is not consistent", "%s reaches n%d, which lacks %s", io_text(later), n->id, io_text(w));
+}
+
 /* A write is about to reach the disk of a Secondary: those that completed before it began have to be stable there. */
 void judge_disk_write(struct node *n, int vol, u32 stamp)
 {
@@ -1047,6 +1057,8 @@ void judge_disk_write(struct node *n, int vol, u32 stamp)
 	if (!later || later->life->node == n || later->life->dead || world.ruined)
 		return;
 	node_look(n);
+	if (!good(n, vol) && !n->vol[vol].faulty)
+		check_no_gap(n, later);
 	since = net_alive_since(later->life->node, n);
 	if (!since || !good(n, vol))
 		return;

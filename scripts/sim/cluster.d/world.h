@@ -144,6 +144,7 @@ struct io {
 	bool split;			/* into several requests, which complete one by one */
 	u32 servers;			/* good disks that could have served it all along */
 	bool may_be_stale;		/* of a read */
+	bool disks_apart;		/* disks_apart() when it was submitted */
 	const char *excuse;		/* why this write may be lost */
 	u32 offered;			/* nodes with a good disk when it was submitted */
 	u32 expected;			/* nodes that it was replicated to */
@@ -319,6 +320,7 @@ void disk_plug(struct life *life, int vol);
 void disk_grow(struct node *n, int vol);
 void disk_power_off(struct node *n, int vol);
 bool disk_idle(const struct replica *r);
+bool disk_is_consistent(struct node *n, int vol);
 u64 disk_current_uuid(struct node *n, int vol);
 void disk_apply_al(struct node *n, int vol);
 void disk_outdate(struct node *n, int vol);
