@@ -569,7 +569,9 @@ unsigned int drbd_uuid_received_current(struct drbd_uuids *ids,
 	    !drbd_uuid_equal(last, ids->current_uuid) &&
 	    *weak & ~drbd_node_mask(from) & drbd_uuid_good_primaries(env))
 		return DRBD_RECV_FORK;
-	if (todo & DRBD_RECV_NEW_CURRENT &&
+	/* A second Primary can leave a disk behind without a fork. */
+	if (todo & DRBD_RECV_NEW_CURRENT && env->role == DRBD_ROLE_SECONDARY &&
+	    drbd_uuid_authoritative(env) == drbd_node_mask(from) &&
 	    !drbd_uuid_equal(last, ids->current_uuid) &&
 	    drbd_uuid_stale_peers(ids, env) & ~*weak)
 		return DRBD_RECV_FORK;

@@ -933,14 +933,19 @@ static void check_durable(struct io *w, const struct io *by)
 static const struct io *missed_before(const struct io *w)
 {
 	const struct node *n = w->life->node;
+	u32 disks = good(n, w->vol) ? ID(n) : good_disks_of(n, w->vol);
 	const struct io *missed = NULL;
 
 	for_each_io(old) {
+		u32 lacking = 0;
+
 		if (old->vol != w->vol || old->life == w->life || !must_survive(old) || old->dropped || !precedes(old, w))
 			continue;
-		for_each_id(id, good(n, w->vol) ? ID(n) : good_disks_of(n, w->vol))
-			if (!has(world.node[id], old))
-				missed = old;
+		for_each_id(id, disks)
+			lacking |= has(world.node[id], old) ? 0 : 1U << id;
+		/* It takes a moment to outdate a disk that a second Primary has lost. */
+		if (lacking && (lacking == disks || !world.net_conf.two_primaries))
+			missed = old;
 	}
 	return missed;
 }
