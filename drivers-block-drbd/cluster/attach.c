@@ -397,6 +397,7 @@ static void drbd_attach_install_backing(struct drbd_attach_ctx *a)
 	drbd_attach_note_degraded(dev);
 	d = drbd_states_dev(st, dev->volume);
 	sd = &st->s.dev[d];
+	dev->md_consistent = dev->sb.flags & DRBD_MDF_CONSISTENT;
 	dev->md_up_to_date = dev->sb.flags & DRBD_MDF_WAS_UP_TO_DATE;
 	sd->md_flags = dev->sb.flags;
 	sd->md_v08 = dev->sb.v08;

@@ -136,6 +136,12 @@ static int drbd_rx_write(struct drbd_connection *conn,
 
 	if (READ_ONCE(pd->resync.starting))
 		rv = drbd_resync_early_write(pd);
+	/* A peer can learn that we are Inconsistent before that is stored. */
+	if (!rv && !READ_ONCE(pd->dev->md_up_to_date) &&
+	    READ_ONCE(pd->dev->md_consistent)) {
+		drbd_incoming_commit(conn);
+		drbd_md_sync(pd->dev);
+	}
 	return rv ?: drbd_got_write(conn, pd, p);
 }
 

@@ -1033,7 +1033,6 @@ void drbd_ahead_check(struct drbd_connection *conn, struct drbd_device *dev)
 {
 	struct drbd_epoch *epoch = &conn->res->epoch;
 	u32 fill = conn->conf.cong_fill;
-	struct drbd_peer_device *pd;
 	bool follow;
 
 	lockdep_assert_held(&conn->res->st.lock);
@@ -1058,22 +1057,11 @@ void drbd_ahead_check(struct drbd_connection *conn, struct drbd_device *dev)
 		return;
 	follow = conn->out.congested &&
 		 conn->conf.on_congestion == DRBD_CONGESTION_PULL_AHEAD;
-	pd = xa_load(&conn->peer_devices, dev->volume);
-	if (!pd || pd->congested || drbd_req_disk(dev) != DRBD_D_UP_TO_DATE ||
+	if (drbd_req_disk(dev) != DRBD_D_UP_TO_DATE ||
 	    !(follow || drbd_congested(conn, dev)))
 		return;
 	conn->out.congested = true;
-	pd->congested = true;
 	queue_work(drbd_wq, &conn->out.ahead_work);
-}
-
-static void drbd_ahead_clear_congested(struct drbd_connection *conn)
-{
-	struct drbd_peer_device *pd;
-	unsigned long i;
-
-	xa_for_each(&conn->peer_devices, i, pd)
-		pd->congested = false;
 }
 
 void drbd_ahead_reset(struct drbd_connection *conn)
@@ -1084,7 +1072,6 @@ void drbd_ahead_reset(struct drbd_connection *conn)
 	lockdep_assert_held(&conn->res->st.lock);
 
 	conn->out.congested = false;
-	drbd_ahead_clear_congested(conn);
 	xa_for_each(&conn->peer_devices, i, pd)
 		pd->ahead = false;
 }
@@ -1152,12 +1139,12 @@ void drbd_ahead_work(struct work_struct *work)
 	     READ_ONCE(conn->res->cluster.tp.msg.volume) != DRBD_NO_VOLUME))
 		action = DRBD_CONGESTION_BLOCK;
 	if (action != DRBD_CONGESTION_PULL_AHEAD) {
-		drbd_ahead_clear_congested(conn);
 		drbd_change_cancel(&chg);
 		if (action == DRBD_CONGESTION_DISCONNECT)
 			drbd_congestion_disconnect(conn);
 		return;
 	}
+	/* Take all volumes, to keep the order of writes across them. */
 	xa_for_each(&conn->peer_devices, i, pd) {
 		struct drbd_state_pd *sp = drbd_states_pd(st, conn->node_id, i);
 
@@ -1165,7 +1152,7 @@ void drbd_ahead_work(struct work_struct *work)
 		 * Only an UpToDate disk can do without the peer's. A source
 		 * first has to finish the bitmap exchange.
 		 */
-		if (pd->congested && sp && drbd_state_replicates(&sp->old) &&
+		if (sp && drbd_state_replicates(&sp->old) &&
 		    drbd_req_disk(pd->dev) == DRBD_D_UP_TO_DATE &&
 		    sp->old.repl != DRBD_R_STARTING_SYNC_S &&
 		    sp->old.repl != DRBD_R_WF_BITMAP_S) {
@@ -1175,7 +1162,6 @@ void drbd_ahead_work(struct work_struct *work)
 						   DRBD_STATE_MAX_DELAY;
 		}
 	}
-	drbd_ahead_clear_congested(conn);
 	rv = drbd_change_end(&chg);
 	if (rv < DRBD_SS_SUCCESS)
 		drbd_warn_ratelimited(conn, "cannot enter Ahead: %s\n",

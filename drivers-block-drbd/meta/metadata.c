@@ -481,7 +481,7 @@ static void drbd_md_mark_moving(struct drbd_sb *sb)
 int drbd_md_write_superblock(struct drbd_device *dev,
 			     struct drbd_backing *backing, bool moving)
 {
-	bool up_to_date;
+	bool up_to_date, consistent;
 	int err = 0;
 
 	moving |= backing->torn;
@@ -495,6 +495,9 @@ int drbd_md_write_superblock(struct drbd_device *dev,
 	up_to_date = dev->sb.flags & DRBD_MDF_WAS_UP_TO_DATE;
 	if (up_to_date)
 		WRITE_ONCE(dev->md_up_to_date, true);
+	consistent = dev->sb.flags & DRBD_MDF_CONSISTENT;
+	if (consistent)
+		WRITE_ONCE(dev->md_consistent, true);
 	spin_unlock_irq(&dev->res->st.lock);
 	if (dev->sb.flags & DRBD_MDF_CONSISTENT)
 		err = drbd_flush_before_md(backing);
@@ -507,6 +510,7 @@ int drbd_md_write_superblock(struct drbd_device *dev,
 		dev->md_dirty = true;
 	} else {
 		WRITE_ONCE(dev->md_up_to_date, up_to_date);
+		WRITE_ONCE(dev->md_consistent, consistent);
 	}
 	return err;
 }

@@ -584,7 +584,6 @@ struct drbd_connection {
  * @hs_disk: handshake: the peer's disk state to apply on commit
  * @hs: handshake: result of the UUID comparison
  * @lost: handshake: the Primaries that either side has lost
- * @congested: written to while congested; for drbd_ahead_work()
  * @ahead: the last write was sent as P_OUT_OF_SYNC in Ahead mode
  * @sent: sectors sent on this connection
  * @received: sectors received on this connection
@@ -647,7 +646,6 @@ struct drbd_peer_device {
 	enum drbd_disk hs_disk;
 	struct drbd_handshake_result hs;
 	struct drbd_lost_primary lost;
-	bool congested;
 	bool ahead;
 	u64 sent;
 	u64 received;

@@ -130,6 +130,7 @@ struct drbd_read_counters {
  * @md_dirty: the superblock needs writing [S]
  * @md_up_to_date: the superblock on disk may have DRBD_MDF_WAS_UP_TO_DATE;
  *   after the attach, changed under &drbd_backing.io
+ * @md_consistent: likewise for DRBD_MDF_CONSISTENT
  * @outdating_since: when drbd_md_store_outdated() began to wait, or 0 [S]
  * @md_changes: counts changes of the metadata flags [S]
  * @md_settled: @md_changes when the on-disk bitmap last covered everything in
@@ -265,6 +266,7 @@ struct drbd_device {
 	struct drbd_sb sb;
 	bool md_dirty;
 	bool md_up_to_date;
+	bool md_consistent;
 	u64 outdating_since;
 	u32 md_changes;
 	u32 md_settled;

@@ -991,18 +991,18 @@ static bool must_send_state(const struct after_ctx *at)
 	    repl_enters(at, DRBD_R_STARTING_SYNC_S) &&
 	    disk_enters(at, DRBD_D_UP_TO_DATE))
 		return false;
-	if (drbd_repl_in_resync(new->repl) && !drbd_repl_in_resync(old->repl))
-		return true;
-	if (suspension_changed(at) || old->repl == DRBD_R_OFF ||
+	if ((drbd_repl_in_resync(new->repl) && !drbd_repl_in_resync(old->repl)) ||
+	    suspension_changed(at) || old->repl == DRBD_R_OFF ||
 	    repl_enters(at, DRBD_R_AHEAD))
+		return true;
+	/* A source that has lost its disk may take ours for Inconsistent. */
+	if ((old->repl == DRBD_R_WF_BITMAP_T || old->repl == DRBD_R_BEHIND) &&
+	    new->disk < DRBD_D_INCONSISTENT && dev->new.disk == DRBD_D_OUTDATED)
 		return true;
 	/* The VerifyT side does not know where the verify stops. */
 	if (any_ends_as_target(at) || any_repl_ends(at, DRBD_R_VERIFY_S))
 		return true;
-	/*
-	 * Attaching is not announced. Peers learn of a disk that is forced to
-	 * UpToDate from the two-phase commit.
-	 */
+	/* Attaching is not announced, and a forced disk only by the COMMIT. */
 	if (dev->old.disk != dev->new.disk &&
 	    dev->new.disk != DRBD_D_ATTACHING &&
 	    !(at->flags & DRBD_CHG_FORCE_UP_TO_DATE))
