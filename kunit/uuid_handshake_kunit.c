@@ -281,8 +281,9 @@ static void handshake_resynced_peer_test(struct kunit *test)
 		{ "C=b H=c", false, false, DRBD_BITMAP_KEEP },
 		{ "C=b H=c", true, false, DRBD_BITMAP_SET },
 		{ "C=b H=c", false, true, DRBD_BITMAP_SET },
-		/* b may be the losing side of a split brain. */
-		{ "C=b B=c", false, false, DRBD_BITMAP_SET },
+		/* b may have lost a split brain; both must track since c. */
+		{ "C=b B=c", false, false, DRBD_BITMAP_KEEP },
+		{ "C=b B=d H=c", false, false, DRBD_BITMAP_SET },
 		/* b may be older than c. */
 		{ "C=b H=d", false, false, DRBD_BITMAP_SET },
 		{ "C=b H=c,b", false, false, DRBD_BITMAP_SET },
