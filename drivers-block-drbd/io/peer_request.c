@@ -1193,6 +1193,22 @@ void drbd_incoming_up(struct drbd_connection *conn)
 	drbd_write_order_update(conn->res);
 }
 
+/*
+ * The survivors of a lost Primary compare their dagtags, so ours must not cover
+ * @req. We may have later writes, hence equal dagtags prove nothing either.
+ */
+static void drbd_peer_req_uncount(struct drbd_peer_req *req)
+{
+	u64 before = req->dagtag - (req->bytes >> SECTOR_SHIFT);
+	struct drbd_connection *conn = req->pd->conn;
+
+	if (drbd_req_disk(req->pd->dev) <= DRBD_D_INCONSISTENT)
+		return;
+	if (drbd_dagtag_newer_or_equal(conn->in.dagtag.last, before))
+		conn->in.dagtag.last = before;
+	conn->res->skipped[conn->node_id] = U64_MAX;
+}
+
 /* Drop the started writes that still wait, and need not be written. */
 static void drbd_peer_writes_cancel(struct drbd_connection *conn)
 {
@@ -1208,6 +1224,7 @@ static void drbd_peer_writes_cancel(struct drbd_connection *conn)
 		    (req->stage == DRBD_PEER_REQ_WAIT_AL &&
 		     drbd_actlog_cancel_get(dev, &req->ex))) {
 			dev->actlog.wanted -= req->extents;
+			drbd_peer_req_uncount(req);
 			drbd_peer_req_drop(req);
 		}
 	}
