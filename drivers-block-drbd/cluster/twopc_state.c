@@ -532,7 +532,7 @@ static void drbd_twopc_propose(struct drbd_resource *res,
 	    msg->target != res->node_id && hweight64(apply->primary_nodes) > 1)
 		drbd_cluster_queue_empty_twopc(res);
 	if (apply->outdate)
-		drbd_state_outdate_weak_disks(&st->s);
+		drbd_state_outdate_weak_disks(&st->s, apply->primary_nodes);
 	else if (apply->confirm)
 		drbd_confirm_consistent_disks(res);
 }

@@ -937,6 +937,9 @@ static bool drbd_peer_writes_release(struct drbd_connection *conn)
 		if (req->stage != DRBD_PEER_REQ_WAIT_PEER_ACK)
 			continue;
 		req->pd->dev->orphaned |= ~drbd_node_mask(conn->node_id);
+		/* A failed discard counts in the dagtag of a good disk too. */
+		if (req->failed)
+			conn->res->skipped[conn->node_id] = U64_MAX;
 		drbd_peer_req_update_bitmap(req, false, 0, &cache);
 		drbd_peer_req_free(req);
 	}

@@ -705,10 +705,14 @@ bool drbd_state_needs_resync(const struct drbd_state_vector *s, unsigned int d)
 	return false;
 }
 
-/* Is it known that no other member has good data on device @d? */
-static bool only_good_disk(const struct drbd_state_vector *s, unsigned int d)
+/*
+ * Is it known that no other member has good data on device @d? Without quorum,
+ * the members may lack the @primaries.
+ */
+static bool only_good_disk(const struct drbd_state_vector *s, unsigned int d,
+			   u64 primaries)
 {
-	u64 others = s->new.members & ~drbd_node_mask(s->node_id);
+	u64 others = (s->new.members | primaries) & ~drbd_node_mask(s->node_id);
 	unsigned int c;
 
 	for (c = 0; c < s->nconn; c++) {
@@ -730,16 +734,16 @@ static bool only_good_disk(const struct drbd_state_vector *s, unsigned int d)
  * no UpToDate disk would be left. But if that is true for all volumes, outdate
  * them anyway, as an Outdated disk is what keeps this node from being promoted.
  */
-void drbd_state_outdate_weak_disks(struct drbd_state_vector *s)
+void drbd_state_outdate_weak_disks(struct drbd_state_vector *s, u64 primaries)
 {
 	bool all = true;
 	unsigned int d;
 
 	for (d = 0; d < s->ndev; d++)
-		all = all && only_good_disk(s, d);
+		all = all && only_good_disk(s, d, primaries);
 	for (d = 0; d < s->ndev; d++) {
 		if (s->dev[d].new.disk > DRBD_D_OUTDATED &&
-		    (all || !only_good_disk(s, d)))
+		    (all || !only_good_disk(s, d, primaries)))
 			s->dev[d].new.disk = DRBD_D_OUTDATED;
 	}
 }

@@ -372,7 +372,7 @@ bool drbd_state_may_be_outdated(const struct drbd_state_vector *s,
 				unsigned int d);
 bool drbd_state_outdated_by_resize(const struct drbd_state_dev *dev,
 				   const struct drbd_state_pd *pd);
-void drbd_state_outdate_weak_disks(struct drbd_state_vector *s);
+void drbd_state_outdate_weak_disks(struct drbd_state_vector *s, u64 primaries);
 bool drbd_state_misses_primary(const struct drbd_state_vector *s,
 			       unsigned int d);
 bool drbd_state_needs_resync(const struct drbd_state_vector *s, unsigned int d);
