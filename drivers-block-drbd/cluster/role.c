@@ -1224,6 +1224,7 @@ bool drbd_fence_peer(struct drbd_connection *conn)
 	bool known;
 	int code;
 
+	drbd_helper_wait_queued(NULL, conn);
 	/* The peers that have our data may be gone too. */
 	if (READ_ONCE(conn->res->st.s.old.role) == DRBD_ROLE_PRIMARY &&
 	    !drbd_count_up_to_date(conn->res))

@@ -307,6 +307,24 @@ int drbd_helper(struct drbd_resource *res, struct drbd_device *dev,
 	return code;
 }
 
+static atomic_t *drbd_helper_count(struct drbd_device *dev,
+				   struct drbd_connection *conn)
+{
+	return dev ? &dev->helpers : &conn->helpers;
+}
+
+/*
+ * Wait for the helpers that were queued for @dev and any peer, or for @conn if
+ * @dev is NULL. The wait is bounded, as they may depend on the caller.
+ */
+void drbd_helper_wait_queued(struct drbd_device *dev,
+			     struct drbd_connection *conn)
+{
+	wait_event_idle_timeout(conn->res->st.wait,
+				!atomic_read(drbd_helper_count(dev, conn)),
+				10 * HZ);
+}
+
 static void drbd_helper_work(struct work_struct *work)
 {
 	struct drbd_helper_call *call =
@@ -315,8 +333,11 @@ static void drbd_helper_work(struct work_struct *work)
 	drbd_helper_exec(call);
 	if (cmpxchg(&call->res->awaited_helper, call, NULL) == call)
 		wake_up_all(&call->res->st.wait);
-	if (call->conn)
+	if (call->conn) {
+		atomic_dec(drbd_helper_count(call->dev, call->conn));
+		wake_up_all(&call->res->st.wait);
 		drbd_connection_put(call->conn);
+	}
 	if (call->dev)
 		drbd_device_put(call->dev);
 	drbd_resource_put(call->res);
@@ -339,8 +360,10 @@ static void drbd_helper_queue(struct drbd_resource *res,
 	kref_get(&res->refs);
 	if (dev)
 		kref_get(&dev->refs);
-	if (conn)
+	if (conn) {
 		kref_get(&conn->refs);
+		atomic_inc(drbd_helper_count(dev, conn));
+	}
 	INIT_WORK(&call->work, drbd_helper_work);
 	queue_work(drbd_helper_wq, &call->work);
 }

@@ -331,6 +331,8 @@ u32 drbd_volume_max_bio(struct drbd_device *dev, unsigned int protocol);
 bool drbd_helper_disabled(void);
 int drbd_helper(struct drbd_resource *res, struct drbd_device *dev,
 		struct drbd_connection *conn, const char *name);
+void drbd_helper_wait_queued(struct drbd_device *dev,
+			     struct drbd_connection *conn);
 void drbd_helper_call_async(struct drbd_resource *res, struct drbd_device *dev,
 			    struct drbd_connection *conn, const char *name);
 void drbd_helper_call_bounded(struct drbd_device *dev, const char *name);

@@ -746,10 +746,13 @@ static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 /* Run the before-resync helper. Returns false if it vetoes the resync. */
 static bool drbd_before_resync_helper(struct drbd_peer_device *pd, bool target)
 {
-	int code = drbd_helper(pd->dev->res, pd->dev, pd->conn,
-			       target ? "before-resync-target" :
-			       "before-resync-source");
+	int code;
 
+	if (target)
+		drbd_helper_wait_queued(pd->dev, pd->conn);
+	code = drbd_helper(pd->dev->res, pd->dev, pd->conn,
+			   target ? "before-resync-target" :
+			   "before-resync-source");
 	/* As in 8.4, 3 is no veto: old tools do not know this helper. */
 	if (!code || (!target && code == 3))
 		return true;

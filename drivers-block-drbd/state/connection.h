@@ -448,6 +448,7 @@ struct drbd_resync {
  * @hs: handshake result; written under &drbd_cluster.mutex or the state lock
  * @handshakes: handshake attempts since the last Connected or "connect"
  * @connect_work: initiates the connect transaction with a DRBD 9 peer
+ * @helpers: asynchronous helper calls for it, without a device
  * @fence_work: fences the peer after it was lost
  * @connects: number of committed connects; protected by the state lock
  * @fenced: @connects when fencing was last considered; protected by the state
@@ -497,6 +498,7 @@ struct drbd_connection {
 	struct drbd_twopc_handshake hs;
 	unsigned int handshakes;
 	struct delayed_work connect_work;
+	atomic_t helpers;
 	struct work_struct fence_work;
 	unsigned int connects;
 	unsigned int fenced;

@@ -196,6 +196,7 @@ struct drbd_read_counters {
  *   has last marked its slot [S]
  * @uncompared: nodes that this disk has not been in sync with since it was last
  *   resynced [S]
+ * @helpers: asynchronous helper calls for its peer devices
  * @suspended: nesting count of internal suspensions, which block admission [S]
  * @read_left: peers not yet used in this round of remote reads [S]
  * @read_toggle: alternates local and remote reads for round-robin [S]
@@ -316,6 +317,7 @@ struct drbd_device {
 	unsigned long added_at;
 	u64 partial[DRBD_NODES];
 	u64 uncompared;
+	atomic_t helpers;
 	unsigned int suspended;
 	u64 read_left;
 	bool read_toggle;

@@ -517,6 +517,8 @@ int node_helper(char **argv, char **envp)
 {
 	static bool fencing;
 	struct life *life = life_by_name(argv[2]);
+	bool undoes = !strcmp(argv[1], "unfence-peer") || !strcmp(argv[1], "after-resync-target");
+	bool fence = strstr(argv[1], "fence-peer");
 	int peer = NONE, code = 0;
 
 	for (; *envp; envp++) {
@@ -531,9 +533,13 @@ int node_helper(char **argv, char **envp)
 		judge_split_brain(life->node, peer, false);
 	if (!strcmp(argv[1], "initial-split-brain") && world.net_conf.after_sb_0p)
 		judge_split_brain(life->node, peer, true);
+	if (!strcmp(argv[1], "fence-peer") || !strcmp(argv[1], "before-resync-target"))
+		life->helpers_crossed |= life->undoing[fence] > 0;
+	life->undoing[fence] += undoes;
 	while (!life->dead && !strcmp(life->node->stuck_helper, argv[1]))
 		sim_sleep(100 * MSEC);
 	sim_sleep(world.helper_minimum + draw_delay(world.helper_latency));
+	life->undoing[fence] -= undoes;
 	if (!strcmp(argv[1], "fence-peer")) {
 		if (life->node->fence_exit)
 			return life->node->fence_exit << 8;

@@ -109,6 +109,8 @@ struct life {
 	char name[16];
 	int serial;
 	bool dead, gone;
+	int undoing[2];			/* running calls of after-resync-target, and of unfence-peer */
+	bool helpers_crossed;		/* the opposite helper was called meanwhile */
 	bool busy;			/* in up, down and the like */
 	bool configured;
 	bool fencing;			/* its fence-peer handler is at work */
