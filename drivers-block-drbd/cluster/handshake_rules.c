@@ -771,7 +771,8 @@ static bool resolve_after_unstable(const struct drbd_handshake *h,
 	u64 loser = 0, bits = 0;
 
 	if (min(h->disk, h->peer_disk) >= DRBD_D_OUTDATED &&
-	    (h->disk == DRBD_D_UP_TO_DATE) == (h->peer_disk == DRBD_D_UP_TO_DATE))
+	    (h->disk == h->peer_disk ||
+	     max(h->disk, h->peer_disk) < DRBD_D_UP_TO_DATE))
 		return !is_split_brain(d->strategy);
 	if (d->strategy != DRBD_SPLIT_BRAIN)
 		return true;
