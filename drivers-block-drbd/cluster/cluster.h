@@ -76,6 +76,7 @@ struct drbd_path *drbd_path_find(struct drbd_connection *conn,
 extern const struct drbd_states_ops drbd_resource_state_ops;
 
 bool drbd_peer_lags_exposed(struct drbd_peer_device *pd);
+bool drbd_primary_replaced(struct drbd_peer_device *pd, enum drbd_repl repl);
 
 /*
  * Cluster-wide state changes
@@ -281,6 +282,7 @@ void drbd_handshake_validate_state(struct drbd_connection *conn);
 void drbd_add_last_peer_uuids(struct drbd_device *dev,
 			      struct drbd_uuid_env *env);
 bool drbd_handshake_is_dry_run(const struct drbd_connection *conn);
+bool drbd_has_second_primary(const struct drbd_connection *conn);
 void drbd_handshake_compare(struct drbd_peer_device *pd, bool attach,
 			    struct drbd_handshake_result *r);
 bool drbd_handshake_refuses_attach(struct drbd_peer_device *pd);
@@ -295,6 +297,7 @@ void drbd_reconcile_note_gap(struct drbd_connection *writer, int node,
 			     u64 dagtag);
 void drbd_reconcile_peer_lost(struct drbd_connection *conn);
 void drbd_reconcile_peer_deleted(struct drbd_connection *lost);
+void drbd_reconcile_delay_promotion(struct drbd_connection *conn);
 int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag);
 
 /* uuid.c */

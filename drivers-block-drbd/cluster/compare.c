@@ -34,6 +34,26 @@ bool drbd_handshake_is_dry_run(const struct drbd_connection *conn)
 	       test_bit(DRBD_CONN_PEER_TENTATIVE, &conn->flags);
 }
 
+/*
+ * Does our application expect writes from another node? allow-two-primaries
+ * alone does not say so, as it is often set just for live migration. Any other
+ * node that is promoted in our absence is a successor.
+ */
+bool drbd_has_second_primary(const struct drbd_connection *conn)
+{
+	const struct drbd_state_vector *s = &conn->res->st.s;
+	unsigned int c;
+
+	lockdep_assert_held(&conn->res->st.lock);
+	if (!conn->conf.two_primaries || !conn->res->cluster.had_two_primaries)
+		return false;
+	for (c = 0; c < s->nconn; c++) {
+		if (s->conn[c].old.may_be_primary)
+			return true;
+	}
+	return false;
+}
+
 static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 					struct drbd_handshake *h)
 {
@@ -96,6 +116,7 @@ static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 	h->early = READ_ONCE(conn->handshakes) <= EARLY_HANDSHAKES;
 	h->dry_run = h->c.connecting && drbd_handshake_is_dry_run(conn);
 	h->two_primaries = conn->conf.two_primaries;
+	h->second_primary = drbd_has_second_primary(conn);
 	h->stonith = st->s.conn[c].fencing == DRBD_FENCING_RESOURCE_AND_STONITH;
 	h->weak_quorum = d >= 0 && 2 * st->s.dev[d].quorum_computed.quorum_at <=
 				   st->s.dev[d].quorum_computed.voters;

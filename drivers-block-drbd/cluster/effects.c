@@ -59,6 +59,36 @@ bool drbd_peer_lags_exposed(struct drbd_peer_device *pd)
 	return false;
 }
 
+/*
+ * This Primary has no good disk, and lacks data or quorum. Does @pd have the
+ * data of a successor? It must then give us neither, whatever its disk state,
+ * so the two stay apart until our demotion. @repl is the replication state
+ * that they have or are about to get.
+ */
+bool drbd_primary_replaced(struct drbd_peer_device *pd, enum drbd_repl repl)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	int d = drbd_states_dev(st, dev->volume);
+
+	lockdep_assert_held(&st->lock);
+
+	if (d < 0 || st->s.old.role != DRBD_ROLE_PRIMARY ||
+	    st->s.dev[d].old.disk > DRBD_D_OUTDATED ||
+	    drbd_has_second_primary(pd->conn) || drbd_conn_is_84(pd->conn))
+		return false;
+	/* We overwrite that data, as after discard-my-data. */
+	if (st->s.dev[d].old.disk == DRBD_D_OUTDATED &&
+	    (repl == DRBD_R_WF_BITMAP_S || drbd_repl_is_source(repl)))
+		return false;
+	if (st->s.dev[d].old.have_quorum &&
+	    drbd_state_has_good_data(&st->s, d, DRBD_OLD))
+		return false;
+	/* A diskless peer lists no bitmap UUIDs. */
+	return pd->uuids.bitmap_mask &&
+	       drbd_diskless_peer_ahead(&dev->uuids, &pd->uuids, &dev->exposed);
+}
+
 static void drbd_state_refresh_peer(struct drbd_states *st,
 				    struct drbd_device *dev, unsigned int d,
 				    unsigned int c)

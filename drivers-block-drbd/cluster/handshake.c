@@ -41,6 +41,7 @@ static void drbd_handshake_reset_volume(struct drbd_peer_device *pd)
 	pd->consider_resync = false;
 	pd->catches_up = false;
 	pd->unreconciled = false;
+	pd->reconciles_late = false;
 	pd->missed = DRBD_MISSED_NONE;
 	pd->hs = (struct drbd_handshake_result) {};
 	pd->lost = (struct drbd_lost_primary) {};
@@ -696,8 +697,8 @@ static bool drbd_peer_took_over(const struct drbd_peer_device *pd)
 {
 	const struct drbd_wire_state *state = &pd->state;
 
-	if (pd->conn->conf.two_primaries || !state->quorum || state->susp_nod ||
-	    state->susp_fen)
+	if (drbd_has_second_primary(pd->conn) || !state->quorum ||
+	    state->susp_nod || state->susp_fen)
 		return false;
 	return state->role == DRBD_ROLE_PRIMARY ||
 	       (state->disk == DRBD_D_UP_TO_DATE &&
@@ -727,7 +728,7 @@ static bool drbd_handshake_force_secondary(struct drbd_peer_device *pd,
 		 DRBD_SUSPENDED_PRIMARY_SECONDARY &&
 		 s->old.role == DRBD_ROLE_PRIMARY &&
 		 drbd_state_suspended(s, DRBD_OLD) &&
-		 (pd->hs_superseded ||
+		 (pd->hs_superseded || drbd_primary_replaced(pd, pd->hs.repl) ||
 		  ((s->old.susp_quorum || s->old.susp_nod) &&
 		   drbd_peer_took_over(pd)));
 	spin_unlock_irq(&res->st.lock);
@@ -839,6 +840,9 @@ static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 		relabel = drbd_compare_exposed(pd);
 	/* Even after an abort, go on: the UUID fix in @r has been applied. */
 	spin_lock_irq(&res->st.lock);
+	if (r.outcome == DRBD_OUTCOME_CONNECT &&
+	    drbd_primary_replaced(pd, r.repl))
+		r.outcome = DRBD_OUTCOME_RETRY;
 	if (pd->hs_uuids)
 		pd->hs = r;
 	spin_unlock_irq(&res->st.lock);

@@ -464,24 +464,20 @@ static bool would_vote_for_stale_peer(const struct drbd_handshake *h,
 /*
  * This Primary would read other data from the peer than it has exposed. Wait
  * until the peer has caught up or, if that is newer, for the demotion.
+ * Newer data counts in any disk state: even a paused resync from it would make
+ * us expose its UUID.
  */
 static bool primary_would_switch_data(const struct drbd_handshake *h,
 				      enum drbd_strategy strategy)
 {
-	const struct drbd_uuids *ids = h->c.ids;
-	/*
-	 * If we expose just the UUID of our Inconsistent disk and have lost our
-	 * sync source, a successor may be the very data that we read from it.
-	 */
-	bool known = h->other_source != DRBD_NO_NODE ||
-		     !drbd_uuid_equal(ids->exposed, ids->current_uuid);
-	bool newer = known && !h->two_primaries &&
-		     drbd_uuid_superseded(ids, h->own_disk, h->c.view, strategy);
+	bool older = h->peer_lags && h->own_disk <= DRBD_D_INCONSISTENT &&
+		     h->peer_disk == DRBD_D_UP_TO_DATE;
+	bool newer = !h->second_primary && h->own_disk <= DRBD_D_OUTDATED &&
+		     drbd_uuid_superseded(h->c.ids, h->own_disk, h->c.view,
+					  strategy);
 
-	return (h->peer_lags || newer) && h->c.connecting &&
+	return (older || newer) && h->c.connecting &&
 	       h->role == DRBD_ROLE_PRIMARY &&
-	       h->own_disk <= DRBD_D_INCONSISTENT &&
-	       h->peer_disk == DRBD_D_UP_TO_DATE &&
 	       (drbd_strategy_is_target(strategy) || strategy == DRBD_NO_SYNC);
 }
 

@@ -46,6 +46,7 @@ struct drbd_handshake {
 	bool early;			/* one of the first attempts to connect */
 	bool dry_run;			/* connect --tentative on either node */
 	bool two_primaries;		/* allow-two-primaries */
+	bool second_primary;		/* see drbd_has_second_primary() */
 	bool stonith;			/* fencing resource-and-stonith */
 	bool weak_quorum;		/* the quorum is not a majority */
 	bool peer_left_behind;		/* see drbd_uuid_left_behind() */

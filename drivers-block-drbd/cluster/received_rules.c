@@ -511,6 +511,37 @@ void drbd_uuid_received_new_current(struct drbd_uuids *ids,
 }
 
 /*
+ * Does the Primary @from work on a disk that ours has left behind? @last is the
+ * UUID that it told us before; it may have followed a newer one since.
+ *
+ * A disk that we are not connected to could as well be a sync target. It only
+ * counts if the Primary got our generation neither from us nor from our source:
+ * it has missed the end of our resync, and does not reach that node.
+ */
+static bool primary_uses_stale_disk(const struct drbd_uuids *ids,
+				    const struct drbd_uuid_env *env, int from,
+				    u64 last, u64 weak)
+{
+	int n;
+
+	if (drbd_uuid_stale_peers(ids, env) & ~weak)
+		return true;
+	if (!env->peer[from].sees_inconsistent || drbd_uuid_unset(last) ||
+	    !(env->stable_source & weak & ~drbd_node_mask(from)))
+		return false;
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (n == ids->self || weak & drbd_node_mask(n) ||
+		    drbd_uuid_connected(&env->peer[n]))
+			continue;
+		/* Without a bitmap, we do not track what the node has. */
+		if (drbd_uuid_equal(ids->slots[n].uuid, last) ||
+		    !(ids->slots[n].flags & DRBD_MDF_HAVE_BITMAP))
+			return true;
+	}
+	return false;
+}
+
+/*
  * Handle P_CURRENT_UUID from @from; returns DRBD_RECV_* actions. A peer without
  * a good disk sends its exposed UUID, and any peer that has lost a Primary that
  * of its disk. Updates its view, which must exist, and adds the sender to
@@ -573,7 +604,7 @@ unsigned int drbd_uuid_received_current(struct drbd_uuids *ids,
 	if (todo & DRBD_RECV_NEW_CURRENT && env->role == DRBD_ROLE_SECONDARY &&
 	    drbd_uuid_authoritative(env) == drbd_node_mask(from) &&
 	    !drbd_uuid_equal(last, ids->current_uuid) &&
-	    drbd_uuid_stale_peers(ids, env) & ~*weak)
+	    primary_uses_stale_disk(ids, env, from, last, *weak))
 		return DRBD_RECV_FORK;
 	/* The Primary may assume that we adopt it; tell it that we do not. */
 	if (unknown && peer->role == DRBD_ROLE_PRIMARY &&

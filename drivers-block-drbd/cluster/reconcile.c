@@ -204,6 +204,44 @@ drbd_reconcile_compare(struct drbd_connection *conn, struct drbd_handshake *h,
 	return what;
 }
 
+/* Could the peer of @conn read from a disk that we have yet to reconcile? */
+static bool drbd_reconcile_pending_for(struct drbd_connection *conn)
+{
+	struct drbd_states *st = &conn->res->st;
+	struct drbd_peer_device *reader, *pd;
+	const struct drbd_state_pd *sp;
+	unsigned long volume;
+	int node;
+
+	guard(spinlock_irq)(&st->lock);
+	xa_for_each(&conn->peer_devices, volume, reader) {
+		sp = drbd_pd_state(reader);
+		if (!sp || sp->old.disk >= DRBD_D_CONSISTENT)
+			continue;
+		for (node = 0; node < DRBD_NODES; node++) {
+			pd = drbd_device_peer(reader->dev, node);
+			sp = pd ? drbd_pd_state(pd) : NULL;
+			if (sp && (pd->unreconciled || pd->reconciles_late) &&
+			    sp->old.disk >= DRBD_D_CONSISTENT &&
+			    drbd_oos_from_writes(pd->dev, node))
+				return true;
+		}
+	}
+	return false;
+}
+
+/*
+ * While a reconciliation is put off, the disk that is behind is UpToDate, and a
+ * Primary without a good disk would read blocks there that are about to change.
+ * Delay our vote until that disk is Outdated. Give up after a second, as a
+ * verify that DRBD 9.3 has started does not stop early.
+ */
+void drbd_reconcile_delay_promotion(struct drbd_connection *conn)
+{
+	wait_event_interruptible_timeout(conn->res->st.wait,
+					 !drbd_reconcile_pending_for(conn), HZ);
+}
+
 /*
  * A connect gives @node the dagtag of @writer, but not the writes that it has
  * missed. Don't rely on that until a write after @dagtag has reached @node.

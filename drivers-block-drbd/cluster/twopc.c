@@ -500,6 +500,9 @@ void drbd_cluster_packet(struct drbd_connection *conn,
 	if (msg->cmd == DRBD_TWOPC_PREPARE && !msg->resize &&
 	    drbd_primary_depends_on_peers(res))
 		drbd_ping_peers(res);
+	if (msg->cmd == DRBD_TWOPC_PREPARE && msg->initiator == conn->node_id &&
+	    drbd_twopc_role_value(msg) == DRBD_ROLE_PRIMARY)
+		drbd_reconcile_delay_promotion(conn);
 	do {
 		f = (struct twopc_followup) {};
 		mutex_lock(&cl->mutex);

@@ -673,6 +673,8 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 	sp = drbd_pd_state(pd);
 	if (!sp)
 		return 0;
+	if (!connecting && drbd_primary_replaced(pd, sp->old.repl))
+		return DRBD_RECV_FORK;
 	/*
 	 * The peer may have got our current UUID from a third node. It misses
 	 * writes until it is Connected, so the next one must rotate the UUID.

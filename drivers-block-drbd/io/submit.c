@@ -743,6 +743,26 @@ static bool drbd_req_can_read_locally(struct drbd_req *req)
 	return req->local && drbd_req_disk(req->dev) == DRBD_D_UP_TO_DATE;
 }
 
+/*
+ * May the UpToDate peer @node have other data for @req than our disk? A bitmap
+ * UUID means that ours is newer. Marked blocks can differ until they have been
+ * rechecked, and of those that the peer has marked, we only know the number.
+ */
+static bool drbd_peer_may_differ(struct drbd_req *req, int node)
+{
+	struct drbd_device *dev = req->dev;
+	const struct drbd_uuid_slot *slot = &dev->uuids.slots[node];
+	struct drbd_peer_device *pd = drbd_device_peer(dev, node);
+	struct drbd_bm_range bits;
+
+	if (slot->uuid || !pd || pd->uuids.dirty_bits)
+		return true;
+	guard(spinlock)(&dev->bm_lock);
+	bits = drbd_bm_range_outer(&dev->bm.layout, req->sector, req->r.size);
+	return drbd_bm_find(&dev->bm, slot->bitmap_index, bits, true) !=
+	       DRBD_BM_NONE;
+}
+
 /* The peer to read from, or DRBD_NO_NODE. @local: the disk could serve @req. */
 static int drbd_read_pick_peer(struct drbd_req *req, bool local)
 {
@@ -762,8 +782,7 @@ static int drbd_read_pick_peer(struct drbd_req *req, bool local)
 		if (!conn->out.up || !sp || sp->old.disk != DRBD_D_UP_TO_DATE ||
 		    !conn->conf.allow_remote_read)
 			continue;
-		/* A bitmap UUID means that our disk has the newer data. */
-		if (local && dev->uuids.slots[i].uuid)
+		if (local && drbd_peer_may_differ(req, i))
 			continue;
 		if (conn->conf.wire_protocol == DRBD_PROTOCOL_A)
 			peers.a |= drbd_node_mask(i);

@@ -338,15 +338,25 @@ static bool exposed_is_unused(const struct drbd_uuids *ids,
 
 /* This node's last UUID has no writes, and the peer continued without it. */
 static bool unused_uuid_superseded(const struct drbd_uuids *ids,
-				   const struct drbd_uuid_env *env,
 				   const struct drbd_peer_uuids *view,
-				   const struct drbd_exposed_uuid *exposed)
+				   const struct drbd_exposed_uuid *exposed,
+				   enum drbd_node_role role)
 {
-	return exposed_is_unused(ids, exposed, env->role) &&
-	       !drbd_uuid_data_accessible(env) &&
+	return exposed_is_unused(ids, exposed, role) &&
 	       !drbd_uuid_equal(view->current_uuid, exposed->last_used) &&
 	       !uuid_list_has(exposed->also_unused, view->current_uuid) &&
 	       drbd_peer_has_uuid(view, exposed->last_used);
+}
+
+/* Has the peer continued from the data that this Primary exposes? */
+bool drbd_diskless_peer_ahead(const struct drbd_uuids *ids,
+			      const struct drbd_peer_uuids *view,
+			      const struct drbd_exposed_uuid *exposed)
+{
+	return !drbd_uuid_unset(ids->exposed) &&
+	       !drbd_uuid_equal(view->current_uuid, ids->exposed) &&
+	       (drbd_peer_has_uuid(view, ids->exposed) ||
+		unused_uuid_superseded(ids, view, exposed, DRBD_ROLE_PRIMARY));
 }
 
 /*
@@ -489,7 +499,8 @@ drbd_diskless_compare(const struct drbd_uuids *ids,
 		return newer;
 	if (drbd_diskless_newer_peers(ids, env, peer))
 		return DRBD_EXPOSED_OUTDATED;
-	if (unused_uuid_superseded(ids, env, view, exposed))
+	if (unused_uuid_superseded(ids, view, exposed, env->role) &&
+	    !drbd_uuid_data_accessible(env))
 		return newer;
 	if (exposed->unconfirmed && can_replay &&
 	    uuid_list_has(exposed->predecessors, view->current_uuid))

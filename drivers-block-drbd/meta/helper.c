@@ -310,19 +310,21 @@ int drbd_helper(struct drbd_resource *res, struct drbd_device *dev,
 static atomic_t *drbd_helper_count(struct drbd_device *dev,
 				   struct drbd_connection *conn)
 {
-	return dev ? &dev->helpers : &conn->helpers;
+	return dev ? &dev->helpers : &conn->res->helpers;
 }
 
 /*
- * Wait for the helpers that were queued for @dev and any peer, or for @conn if
- * @dev is NULL. The wait is bounded, as they may depend on the caller.
+ * Wait for the helpers that were queued for @dev, which may be NULL, and any
+ * peer: all peers share a snapshot or a fencing constraint. The wait is bounded,
+ * as the helpers may depend on the caller.
  */
 void drbd_helper_wait_queued(struct drbd_device *dev,
 			     struct drbd_connection *conn)
 {
-	wait_event_idle_timeout(conn->res->st.wait,
-				!atomic_read(drbd_helper_count(dev, conn)),
-				10 * HZ);
+	if (!wait_event_idle_timeout(conn->res->st.wait,
+				     !atomic_read(drbd_helper_count(dev, conn)),
+				     10 * HZ))
+		drbd_warn(conn, "timed out waiting for an earlier helper\n");
 }
 
 static void drbd_helper_work(struct work_struct *work)

@@ -77,6 +77,7 @@ void drbd_volume_uuid_env(struct drbd_device *dev, struct drbd_uuid_env *env)
 	env->role = s->old.role;
 	env->disk = s->dev[d].old.disk;
 	env->sources = dev->sources;
+	env->stable_source = dev->stable_source;
 	env->members = s->old.members;
 	env->removed = dev->forgotten & (~s->old.members | dev->leaving);
 	/* A peer that missed a write may resync any node to our UUID. */
@@ -103,6 +104,8 @@ void drbd_volume_uuid_env(struct drbd_device *dev, struct drbd_uuid_env *env)
 			.told = pd ? pd->told.current_uuid : 0,
 			.told_stable = pd &&
 				       (pd->told.flags & DRBD_UUID_FLAG_STABLE),
+			.sees_inconsistent = pd && pd->state.pdsk ==
+						   DRBD_D_INCONSISTENT,
 			.uuids = pd && pd->uuids_valid ? &pd->uuids : NULL,
 		};
 		/* Left Inconsistent with our UUID, which thus proves nothing */

@@ -50,6 +50,7 @@ struct drbd_uuid_peer {
 	bool remote_read:1;		/* reads may go to this peer */
 	bool no_bitmap:1;		/* it is intentionally diskless */
 	bool told_stable:1;		/* @told had DRBD_UUID_FLAG_STABLE */
+	bool sees_inconsistent:1;	/* our disk, in its last P_STATE */
 	u8 role;			/* enum drbd_node_role */
 	u8 disk;			/* enum drbd_disk */
 	u8 repl;			/* enum drbd_repl */
@@ -70,6 +71,8 @@ struct drbd_uuid_env {
 	u64 owed;
 	/* see &drbd_device.sources */
 	u64 sources;
+	/* see &drbd_device.stable_source */
+	u64 stable_source;
 	u64 members;	/* mask of the nodes that may be online */
 	/* mask of the nodes that are forgotten, though a peer may list them */
 	u64 removed;
@@ -213,6 +216,9 @@ u64 drbd_diskless_uuid_to_send(const struct drbd_uuids *ids,
 			       int peer);
 bool drbd_diskless_check_sent(struct drbd_exposed_uuid *exposed, int peer,
 			      bool relabel, u64 uuid);
+bool drbd_diskless_peer_ahead(const struct drbd_uuids *ids,
+			      const struct drbd_peer_uuids *view,
+			      const struct drbd_exposed_uuid *exposed);
 bool drbd_diskless_peer_behind(const struct drbd_uuids *ids,
 			       const struct drbd_peer_uuids *view,
 			       const struct drbd_exposed_uuid *exposed,

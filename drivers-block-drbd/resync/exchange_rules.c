@@ -437,6 +437,9 @@ bool drbd_uuid_is_behind(const struct drbd_uuids *ids, u64 seen)
  *
  * If the node was behind @start, an unknown UUID need not lie in between. It
  * can be one that the source has discarded after a split brain.
+ *
+ * An empty slot stands for our current UUID. That is newer than @start if a
+ * resync from another source has ended while this one was paused.
  */
 static u64 slots_to_inherit(const struct drbd_uuids *ids,
 			    const struct drbd_uuid_env *env,
@@ -447,8 +450,10 @@ static u64 slots_to_inherit(const struct drbd_uuids *ids,
 
 	for (n = 0; n < DRBD_NODES; n++) {
 		u64 own = ids->slots[n].uuid ?: start;
+		u64 now = ids->slots[n].uuid ?: ids->current_uuid;
 
 		if (drbd_uuid_equal(own, view->bitmap[n]) ||
+		    drbd_uuid_equal(now, view->bitmap[n]) ||
 		    (!env->csums && drbd_uuid_equal(own, start) &&
 		     !drbd_uuid_known(ids, view->bitmap[n])))
 			mask |= drbd_node_mask(n);

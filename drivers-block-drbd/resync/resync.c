@@ -703,6 +703,8 @@ void drbd_resync_both_up_to_date(struct drbd_device *dev, int node, bool anew)
 		drbd_recheck_continue(pd);
 	if (pd->unreconciled)
 		todo |= DRBD_RESYNC_COMPARE;
+	if (pd->unreconciled || pd->reconciles_late)
+		pd->reconciles_late = drbd_oos_from_writes(dev, node);
 	pd->unreconciled = false;
 	if (!slot->uuid &&
 	    READ_ONCE(dev->bm.obsolete) & drbd_bm_slot_mask(slot->bitmap_index))

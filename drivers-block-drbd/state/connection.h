@@ -448,7 +448,6 @@ struct drbd_resync {
  * @hs: handshake result; written under &drbd_cluster.mutex or the state lock
  * @handshakes: handshake attempts since the last Connected or "connect"
  * @connect_work: initiates the connect transaction with a DRBD 9 peer
- * @helpers: asynchronous helper calls for it, without a device
  * @fence_work: fences the peer after it was lost
  * @connects: number of committed connects; protected by the state lock
  * @fenced: @connects when fencing was last considered; protected by the state
@@ -498,7 +497,6 @@ struct drbd_connection {
 	struct drbd_twopc_handshake hs;
 	unsigned int handshakes;
 	struct delayed_work connect_work;
-	atomic_t helpers;
 	struct work_struct fence_work;
 	unsigned int connects;
 	unsigned int fenced;
@@ -568,6 +566,7 @@ struct drbd_connection {
  * @catches_up: the resync from the peer is a reconciliation resync
  * @unreconciled: we would have been the source of a reconciliation, but another
  *   volume prevented it
+ * @reconciles_late: follows @unreconciled, until our bits for the peer are gone
  * @detect_due: check for resyncs that finished while the peer was disconnected
  * @consider_resync: compare UUIDs when the peer's state arrives
  * @degraded: the device was in use without this peer before our restart
@@ -633,6 +632,7 @@ struct drbd_peer_device {
 	bool no_claim;
 	bool catches_up;
 	bool unreconciled;
+	bool reconciles_late;
 	bool detect_due;
 	bool consider_resync;
 	bool degraded;

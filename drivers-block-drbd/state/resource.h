@@ -113,6 +113,7 @@ struct drbd_debugfs {
  * @try_up_to_date: a Primary was lost; promotion waits until it is decided
  *   whether our disks become UpToDate again
  * @awaited_helper: the last call of drbd_helper_call_bounded(), until it ends
+ * @helpers: asynchronous helper calls for its connections, without a device
  * @unplug_watermark: net option of netlink version 1, 0 for the default
  * @v1: netlink version 1: held around the commands of connect, attach,
  *   disk-options and del-resource, the cleanup after disconnect, and re-adding
@@ -175,6 +176,7 @@ struct drbd_resource {
 	bool explicit_primary;
 	bool try_up_to_date;
 	struct drbd_helper_call *awaited_helper;
+	atomic_t helpers;
 	u32 unplug_watermark;
 	struct mutex v1; /* sequences of admin commands */
 	struct mutex freeze; /* suspend-io, thawing */

@@ -357,8 +357,7 @@ static void check_tracked(const struct io *w)
 {
 	u64 uuid = generation[w->id];
 
-	if (PROTOCOL != DRBD_PROTOCOL_C || !must_survive(w) || !uuid || w->dropped || diverged[w->vol] ||
-	    world.net_conf.two_primaries)
+	if (PROTOCOL != DRBD_PROTOCOL_C || !must_survive(w) || !uuid || w->dropped || diverged[w->vol] || world.dual)
 		return;
 	for_each_member(n) {
 		const struct drbd_uuids *ids;
@@ -475,6 +474,20 @@ static void expire_excuses(void)
 }
 
 /* Called for each state event, and before each verdict. */
+static bool reaches_other_primary(const struct node *n)
+{
+	u32 reached = ID(n), primaries = 0, before;
+
+	do {
+		before = reached;
+		for_each_id(id, before & world.nodes) {
+			reached |= world.node[id]->view.connected;
+			primaries |= world.node[id]->view.primary ? 1U << id : 0;
+		}
+	} while (reached != before);
+	return primaries & ~ID(n);
+}
+
 void judge_observe(void)
 {
 	static u64 before;
@@ -484,6 +497,7 @@ void judge_observe(void)
 		node_look(n);
 		if (n->life && n->view.primary != (n->life->tenure & 1)) {
 			n->life->tenure++;
+			n->life->tenure_start = moment();
 			n->life->failed = n->life->overtaken = false;
 			memset(n->life->used, 0, sizeof(n->life->used));
 			world.count[N_PROMOTIONS] += n->view.primary;
@@ -492,6 +506,9 @@ void judge_observe(void)
 			observe_volume(n, v);
 		signature = signature * 1000003 + n->view.changes;
 	}
+	/* allow-two-primaries is often set just in case of a live migration. That alone excuses little. */
+	for_each_member(n)
+		world.dual |= world.net_conf.two_primaries && n->view.primary && reaches_other_primary(n);
 	if (world.ruined)
 		return;
 	for_each_member(n)
@@ -872,7 +889,7 @@ static void check_still_there(const struct io *read, const struct node *n)
 static void check_read(struct io *read, const u8 *data)
 {
 	world.count[N_READS]++;
-	if (!read->read_only && !read->may_be_stale && !may_be_stale(read) && !world.net_conf.two_primaries &&
+	if (!read->read_only && !read->may_be_stale && !may_be_stale(read) && !world.dual &&
 	    !read->disks_apart && !disks_apart(read->life->node, read->vol)) {
 		read->seen = calloc(read->count, sizeof(*read->seen));
 		for (u64 i = 0; i < read->count; i++)
@@ -944,7 +961,7 @@ static const struct io *missed_before(const struct io *w)
 		for_each_id(id, disks)
 			lacking |= has(world.node[id], old) ? 0 : 1U << id;
 		/* It takes a moment to outdate a disk that a second Primary has lost. */
-		if (lacking && (lacking == disks || !world.net_conf.two_primaries))
+		if (lacking && (lacking == disks || !world.dual))
 			missed = old;
 	}
 	return missed;
@@ -1011,6 +1028,23 @@ static void check_write(struct io *w)
 		check_tracked(w);
 }
 
+/* "One Primary": the application has cached what it found, so it must not go on with data that a successor has changed. */
+static void check_not_replaced(const struct io *io)
+{
+	const struct node *n = io->life->node;
+	u32 disks = good(n, io->vol) ? ID(n) : good_disks_of(n, io->vol);
+
+	if (io->read_only || io->tenure != io->life->tenure)
+		return;
+	for_each_io(w) {
+		if (!w->exclusive || w->kind != IO_WRITE || w->vol != io->vol || w->life == io->life || w->start < io->life->tenure_start)
+			continue;
+		for_each_id(id, disks)
+			if (disk_stamp(world.node[id]->vol[w->vol].data, w->sector, false) == w->id)
+				failure("replaced Primary resumes", "%s succeeds, although n%d has %s", io_text(io), id, io_text(w));
+	}
+}
+
 void judge_complete(struct io *io, bool ok, const u8 *data)
 {
 	if (io->life->dead)
@@ -1026,6 +1060,8 @@ void judge_complete(struct io *io, bool ok, const u8 *data)
 	note_use(io);
 	if (!ok)
 		return check_error(io);
+	io->exclusive = !world.dual;
+	check_not_replaced(io);
 	for_each_member(m)
 		if (!io->read_only && m->view.primary && m != io->life->node && m->view.vol[io->vol].disk <= DRBD_D_INCONSISTENT &&
 		    !(m->view.connected & ID(io->life->node) && io->life->node->view.connected & ID(m)))

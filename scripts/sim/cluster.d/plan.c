@@ -14,7 +14,7 @@
 	F(discard, 20) F(flush, 50) F(roles, 70) F(auto, 15) F(cut, 45) F(reset, 30) F(stall, 20)	\
 	F(crash, 45) F(blackout, 15) F(admin, 25) F(detach, 15) F(invalidate, 8) F(verify, 10)		\
 	F(pause, 10) F(resize, 8) F(replace, 8) F(ioerror, 15) F(hang, 12) F(nomem, 8) F(reckless, 3)	\
-	F(kill, 10) F(autosb, 8) F(split, 15) F(crawl, 15) F(old, 0) F(v84, 0) F(relay, 0)
+	F(kill, 10) F(autosb, 8) F(split, 15) F(crawl, 15) F(old, 0) F(v84, 0) F(relay, 0) F(migratable, 0)
 
 #define AS_ENUM(name, chance)	F_##name,
 #define AS_ROW(name, chance)	{ #name, chance },
@@ -86,7 +86,7 @@ static void draw_policies(void)
 {
 	bool stonith = has(fencing) && below(3);
 
-	if (has(dual)) {
+	if (has(dual) || has(migratable)) {
 		step("option allow-two-primaries yes");
 	} else if (has(async) && (stonith || !below(3))) {
 		step("option protocol B");
@@ -326,7 +326,7 @@ static bool draw_event(int feature)
 #define then(...)	snprintf(undo, sizeof(undo), __VA_ARGS__)
 	switch (feature) {
 	case F_roles:
-		if (below(5) && !(has(dual) && below(2)))
+		if ((below(5) || has(migratable)) && !(has(dual) && below(2)))
 			step("secondary %d%s%s", ids[primary], maybe(8, "force"), maybe(6, "&"));
 		draw_takeover(below(nodes));
 		break;

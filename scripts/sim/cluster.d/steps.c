@@ -843,9 +843,16 @@ static void do_hostile(struct step *s)
 
 static void submit_on_primaries(const struct io *io)
 {
+	int primaries = 0;
+
 	for_each_member(n) {
 		node_look(n);
-		if (n->view.primary && (!world.net_conf.two_primaries || draw(3)))
+		primaries += n->view.primary;
+	}
+	for_each_member(n) {
+		node_look(n);
+		/* Only one of two Primaries gets to write to a place; see collides(). It shall not always be the first. */
+		if (n->view.primary && (!world.net_conf.two_primaries || primaries == 1 || draw(3)))
 			app_submit(n->life, io);
 	}
 }

@@ -123,6 +123,7 @@ struct life {
 	int ios, peeks, closing;
 	u64 resynced;			/* sectors of volume 0 that were sent to it in resyncs */
 	int tenure;			/* changes with the role */
+	u64 tenure_start;		/* a moment */
 	bool failed;			/* a request has, in this tenure */
 	bool stalled;			/* a request has taken more than 300 ms */
 	bool overtaken;			/* diskless or Inconsistent, and a Primary that it could not see was used, in this tenure */
@@ -143,6 +144,7 @@ struct io {
 	u64 start, end;			/* moments */
 	u64 start_time;
 	bool acked, flushed;
+	bool exclusive;			/* completed before world.dual was set */
 	bool split;			/* into several requests, which complete one by one */
 	u32 servers;			/* good disks that could have served it all along */
 	bool may_be_stale;		/* of a read */
@@ -188,6 +190,7 @@ struct world {
 	u64 progress;			/* time of the last write to a data area, or of cleared bits */
 	u64 traffic;			/* bytes that were sent on data streams */
 	bool split_brain;		/* one was reported */
+	bool dual;			/* two Primaries have been in one partition */
 	const char *ruined;		/* why nothing is promised any more */
 	u64 *count;
 };
