@@ -135,6 +135,7 @@ static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 	drbd_add_last_peer_uuids(dev, &env);
 	h->peer_left_behind = drbd_uuid_left_behind(&env, conn->node_id,
 						    pd->uuids.current_uuid);
+	h->left_behind = drbd_uuid_left_behind(&env, dev->res->node_id, h->c.self);
 	drbd_check_revert_timeouts(pd, h);
 }
 

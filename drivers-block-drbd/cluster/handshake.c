@@ -39,6 +39,7 @@ static void drbd_handshake_reset_volume(struct drbd_peer_device *pd)
 	pd->disk_failing = false;
 	pd->sizes_valid = false;
 	pd->consider_resync = false;
+	pd->attach_refused = false;
 	pd->catches_up = false;
 	pd->unreconciled = false;
 	pd->reconciles_late = false;
@@ -840,9 +841,13 @@ static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 		relabel = drbd_compare_exposed(pd);
 	/* Even after an abort, go on: the UUID fix in @r has been applied. */
 	spin_lock_irq(&res->st.lock);
-	if (r.outcome == DRBD_OUTCOME_CONNECT &&
-	    drbd_primary_replaced(pd, r.repl))
+	if ((r.outcome == DRBD_OUTCOME_CONNECT ||
+	     r.outcome == DRBD_OUTCOME_RETRY) &&
+	    drbd_primary_replaced(pd, r.repl)) {
+		if (!drbd_handshake_log_suppressed(conn))
+			drbd_warn(pd, "peer has newer data; demote this node to connect\n");
 		r.outcome = DRBD_OUTCOME_RETRY;
+	}
 	if (pd->hs_uuids)
 		pd->hs = r;
 	spin_unlock_irq(&res->st.lock);
@@ -915,6 +920,7 @@ drbd_repl_from_peer_state(struct drbd_peer_device *pd, enum drbd_disk disk,
 		       DRBD_R_WF_BITMAP_T : DRBD_R_WF_BITMAP_S;
 	pd->consider_resync = false;
 	drbd_handshake_compare(pd, attach, &r);
+	pd->attach_refused = attach && r.outcome != DRBD_OUTCOME_CONNECT;
 	if (r.outcome != DRBD_OUTCOME_CONNECT) {
 		*neg = DRBD_NEG_NO_RESULT;
 		/* Unless only an attach fails, let a new handshake decide. */
@@ -1034,6 +1040,12 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 		repl = DRBD_R_BEHIND;
 	else
 		repl = drbd_repl_from_peer_state(pd, own, repl, state, &neg);
+	/* The peer is not told of a refusal, and its bitmap would override it. */
+	if (pd->attach_refused && last_disk == DRBD_D_NEGOTIATING &&
+	    state->conn == DRBD_R_WF_BITMAP_S && repl == DRBD_R_ESTABLISHED) {
+		drbd_warn(pd, "cannot resync from the attached disk; reconnecting\n");
+		return -EAGAIN;
+	}
 
 	drbd_change_begin(&chg, st, flags);
 	chg.cause = "peer-state";

@@ -382,7 +382,7 @@ static bool attach_is_inconclusive(const struct drbd_handshake *h,
 static bool would_lose_last_disk(const struct drbd_handshake *h,
 				 const struct drbd_uuid_decision *d)
 {
-	return h->last_disk && h->c.connecting &&
+	return h->last_disk && (h->c.connecting || h->attach) &&
 	       (d->strategy == DRBD_TARGET_IF_BOTH_FAILED ||
 		(d->strategy == DRBD_TARGET_USE_BITMAP &&
 		 d->rule == DRBD_RULE_CRASHED_PRIMARY)) &&
@@ -454,11 +454,18 @@ bool drbd_uuid_left_behind(const struct drbd_uuid_env *env, int peer, u64 uuid)
 static bool would_vote_for_stale_peer(const struct drbd_handshake *h,
 				      enum drbd_strategy strategy)
 {
-	return h->peer_left_behind && h->c.connecting && h->sb.quorum &&
-	       !h->sb.quorate && !h->sb.peer_quorate &&
-	       h->disk <= DRBD_D_OUTDATED && h->peer_disk > DRBD_D_OUTDATED &&
-	       !(h->c.flags & DRBD_UUID_FLAG_DISCARD_MY_DATA) &&
-	       (drbd_strategy_is_target(strategy) || strategy == DRBD_NO_SYNC);
+	bool follows = h->disk <= DRBD_D_OUTDATED &&
+		       (drbd_strategy_is_target(strategy) ||
+			strategy == DRBD_NO_SYNC);
+	/* We have voted without a disk, and attached the old one since. */
+	bool stale = h->disk > DRBD_D_OUTDATED && h->left_behind;
+	/* A peer that attaches has our vote already, until we reconnect. */
+	bool decisive = h->attach ? h->own_disk != DRBD_D_NEGOTIATING && h->stable :
+		h->c.connecting && !h->sb.quorate && !h->sb.peer_quorate;
+
+	return h->peer_left_behind && h->sb.quorum && decisive &&
+	       (follows || stale) && h->peer_disk > DRBD_D_OUTDATED &&
+	       !(h->c.flags & DRBD_UUID_FLAG_DISCARD_MY_DATA);
 }
 
 /*
@@ -475,8 +482,13 @@ static bool primary_would_switch_data(const struct drbd_handshake *h,
 	bool newer = !h->second_primary && h->own_disk <= DRBD_D_OUTDATED &&
 		     drbd_uuid_superseded(h->c.ids, h->own_disk, h->c.view,
 					  strategy);
+	/* It may have last writes that our sync source has missed. */
+	bool crashed = !h->second_primary && h->other_source != DRBD_NO_NODE &&
+		       h->peer_disk >= DRBD_D_CONSISTENT &&
+		       h->c.view->flags & DRBD_UUID_FLAG_CRASHED_PRIMARY &&
+		       h->c.view->flags & DRBD_UUID_FLAG_STABLE;
 
-	return (older || newer) && h->c.connecting &&
+	return (older || newer || crashed) && h->c.connecting &&
 	       h->role == DRBD_ROLE_PRIMARY &&
 	       (drbd_strategy_is_target(strategy) || strategy == DRBD_NO_SYNC);
 }
@@ -644,6 +656,11 @@ static void handshake_decide(const struct drbd_handshake *h,
 	/* A resync that is dropped is no conflict for a Primary. */
 	filter_missed_finish(h, r);
 	apply_rr_conflict(h, r);
+	/* Only a connect can make the good disk of a Primary a sync target. */
+	if (h->attach && h->role == DRBD_ROLE_PRIMARY &&
+	    h->own_disk == DRBD_D_UP_TO_DATE &&
+	    r->d.strategy == DRBD_TARGET_USE_BITMAP)
+		r->d.strategy = DRBD_RETRY_CONNECT;
 	if (would_vote_for_stale_peer(h, r->d.strategy)) {
 		r->notices |= DRBD_HS_STALE_PEER;
 		r->d.strategy = DRBD_RETRY_CONNECT;
@@ -745,6 +762,9 @@ bool drbd_uuid_superseded(const struct drbd_uuids *ids, enum drbd_disk disk,
 	    strategy == DRBD_PRIMARY_DISCONNECT)
 		return true;
 	if (disk >= DRBD_D_CONSISTENT && !drbd_strategy_is_target(strategy))
+		return false;
+	if (disk == DRBD_D_INCONSISTENT &&
+	    drbd_uuid_equal(view->current_uuid, ids->announced))
 		return false;
 	return !drbd_uuid_unset(own) &&
 	       !drbd_uuid_equal(view->current_uuid, own) &&

@@ -50,6 +50,7 @@ struct drbd_handshake {
 	bool stonith;			/* fencing resource-and-stonith */
 	bool weak_quorum;		/* the quorum is not a majority */
 	bool peer_left_behind;		/* see drbd_uuid_left_behind() */
+	bool left_behind;		/* the same for our disk */
 	bool defer_resync;		/* our generation may be unused */
 	bool revert_overdue;		/* the peer has failed to revert */
 	enum drbd_demotion demotion;

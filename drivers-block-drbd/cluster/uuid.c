@@ -564,6 +564,7 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 	/* Not set if the volume has been deleted meanwhile. */
 	env.peer[node].uuids = &pd->uuids;
 	drbd_anticipate_failed_disks(dev, &env);
+	drbd_uuid_announced(&dev->uuids, &env, node, uuid);
 	pd->disk_failing = env.peer[node].role == DRBD_ROLE_PRIMARY &&
 			   weak & drbd_node_mask(node);
 	until = atomic64_read(&pd->up_to_date_until);
@@ -673,6 +674,8 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 	sp = drbd_pd_state(pd);
 	if (!sp)
 		return 0;
+	if (got->flags & DRBD_UUID_FLAG_NEW_DATAGEN)
+		drbd_uuid_announced(&dev->uuids, &env, node, got->current_uuid);
 	if (!connecting && drbd_primary_replaced(pd, sp->old.repl))
 		return DRBD_RECV_FORK;
 	/*

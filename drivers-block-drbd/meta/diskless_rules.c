@@ -348,6 +348,15 @@ static bool unused_uuid_superseded(const struct drbd_uuids *ids,
 	       drbd_peer_has_uuid(view, exposed->last_used);
 }
 
+/* A generation that begins while we have access to the data is no takeover. */
+void drbd_uuid_announced(struct drbd_uuids *ids,
+			 const struct drbd_uuid_env *env, int from, u64 uuid)
+{
+	if (env->peer[from].role == DRBD_ROLE_PRIMARY &&
+	    drbd_uuid_data_accessible(env))
+		ids->announced = uuid;
+}
+
 /* Has the peer continued from the data that this Primary exposes? */
 bool drbd_diskless_peer_ahead(const struct drbd_uuids *ids,
 			      const struct drbd_peer_uuids *view,
@@ -355,6 +364,7 @@ bool drbd_diskless_peer_ahead(const struct drbd_uuids *ids,
 {
 	return !drbd_uuid_unset(ids->exposed) &&
 	       !drbd_uuid_equal(view->current_uuid, ids->exposed) &&
+	       !drbd_uuid_equal(view->current_uuid, ids->announced) &&
 	       (drbd_peer_has_uuid(view, ids->exposed) ||
 		unused_uuid_superseded(ids, view, exposed, DRBD_ROLE_PRIMARY));
 }

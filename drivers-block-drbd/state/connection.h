@@ -529,6 +529,7 @@ struct drbd_connection {
  * @uuids_valid: @uuids is valid
  * @told: UUIDs last sent to the peer
  * @told_valid: @told is valid
+ * @attach_refused: our comparison has refused the disk that the peer attaches
  * @attach_untold: the peer began to attach since @told was sent
  * @told_disk: our disk state in the last P_STATE, set before that is sent;
  *   written under @state_mutex instead
@@ -606,6 +607,7 @@ struct drbd_peer_device {
 	struct drbd_uuids_sent told;
 	bool told_valid;
 	bool attach_untold;
+	bool attach_refused;
 	enum drbd_disk told_disk;
 	enum drbd_disk sent_disk;
 	atomic64_t up_to_date_until;

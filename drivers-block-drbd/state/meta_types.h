@@ -240,6 +240,8 @@ struct drbd_uuids {
 	u64 exposed;
 	/* the previous @exposed, or 0 if we rotated it without a disk */
 	u64 last_exposed;
+	/* the last UUID from a connected Primary; @exposed may lag behind it */
+	u64 announced;
 	/*
 	 * mask of the peers that have sent their UUIDs since they could last
 	 * have got @exposed; see drbd_diskless_uuid_is_lost()

@@ -256,6 +256,13 @@ bool drbd_state_all_quorate(const struct drbd_state_vector *s,
 	return true;
 }
 
+/* The transaction that made this node weak could not outdate a detached disk. */
+bool drbd_state_weak_attach(const struct drbd_state_vector *s, unsigned int d)
+{
+	return s->weak && s->dev[d].old.disk <= DRBD_D_NEGOTIATING &&
+	       s->dev[d].new.disk > DRBD_D_OUTDATED;
+}
+
 /* Is any peer Primary in the proposed state? */
 bool drbd_state_peer_is_primary(const struct drbd_state_vector *s)
 {

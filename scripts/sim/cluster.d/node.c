@@ -354,20 +354,29 @@ static bool configure(struct life *life)
 }
 
 /* drbdadm adjust */
-void node_up(struct life *life, void *unused)
+static void connect_peers(struct life *life)
 {
 	const struct drbd_connect_parms parms = {};
 
+	node_look(life->node);
+	for_each_id(peer, life->dead ? 0 : life->node->view.standalone)
+		ADMIN(life, NONE, peer, connect, &parms);
+}
+
+void node_up(struct life *life, void *unused)
+{
 	if (life->busy)
 		return;
 	life->busy = true;
 	life->configured = life->configured || configure(life);
 	if (life->configured) {
+		if (world.attach_delay && world.count[N_PROMOTIONS] && draw(2)) {
+			connect_peers(life);
+			sim_sleep(draw(world.attach_delay));
+		}
 		for_each_volume(v)
 			node_attach(life, v, false);
-		node_look(life->node);
-		for_each_id(peer, life->dead ? 0 : life->node->view.standalone)
-			ADMIN(life, NONE, peer, connect, &parms);
+		connect_peers(life);
 	}
 	life->busy = false;
 }

@@ -14,7 +14,8 @@
 	F(discard, 20) F(flush, 50) F(roles, 70) F(auto, 15) F(cut, 45) F(reset, 30) F(stall, 20)	\
 	F(crash, 45) F(blackout, 15) F(admin, 25) F(detach, 15) F(invalidate, 8) F(verify, 10)		\
 	F(pause, 10) F(resize, 8) F(replace, 8) F(ioerror, 15) F(hang, 12) F(nomem, 8) F(reckless, 3)	\
-	F(kill, 10) F(autosb, 8) F(split, 15) F(crawl, 15) F(old, 0) F(v84, 0) F(relay, 0) F(migratable, 0)
+	F(kill, 10) F(autosb, 8) F(split, 15) F(crawl, 15) F(old, 0) F(v84, 0) F(relay, 0)	\
+	F(migratable, 0) F(late, 0)
 
 #define AS_ENUM(name, chance)	F_##name,
 #define AS_ROW(name, chance)	{ #name, chance },
@@ -164,6 +165,8 @@ static void draw_cluster(const struct plan_limits *limits)
 		step("world protocol 101");
 	else if (has(old))
 		step("world protocol %d", one_of(118, 120, 121, 122, 123));
+	if (has(late))
+		step("world attach-delay %d", one_of(10000, 1500000, 3000000));
 	if (has(tuning))
 		draw_tuning();
 	/* At the usual rate, a resync is over before the next fault. */

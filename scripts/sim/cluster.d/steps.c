@@ -172,6 +172,7 @@ static void do_world(struct step *s)
 		{ "helper-latency", &world.helper_latency, USEC }, { "net-buffer", &world.net_buffer, 1024 },
 		{ "net-buffer-bytes", &world.net_buffer, 1 }, { "protocol", &world.max_protocol, 1 },
 		{ "workers", &sim_max_workers, 1 }, { "helper-minimum", &world.helper_minimum, USEC },
+		{ "attach-delay", &world.attach_delay, USEC },
 	};
 
 	for (int i = 0; i < ARRAY_SIZE(values); i++)
@@ -920,7 +921,7 @@ static const struct verb verbs[] = {
 	{ "volume", "#", "KiB; the default is one of 1 MiB", do_volume, .setup = true },
 	{ "unlink", "np", "no connection between these is configured", do_unlink, .setup = true },
 	{ "option", "ww", "any option of drbdsetup, in the kernel's units, on all nodes", do_option, .setup = true },
-	{ "world", "w#", "{net,disk,helper}-latency in us (the mean; a delay is up to 20 times that), helper-minimum in us (added to it), net-buffer in KiB, net-buffer-bytes, spare-slots, protocol version, workers of a workqueue", do_world, .setup = true },
+	{ "world", "w#", "{net,disk,helper}-latency in us (the mean; a delay is up to 20 times that), helper-minimum in us (added to it), attach-delay in us (after the first promotion, every second up connects first, and attaches at most that much later), net-buffer in KiB, net-buffer-bytes, spare-slots, protocol version, workers of a workqueue", do_world, .setup = true },
 	{ "allow", "w", "torn blocks; lossy: a failed flush drops the cache; overlap of requests; reckless: the last good disk may fail; "
 	  "blind: fence-peer does not check that its node has good data; "
 	  "force: the operator at the end follows \"All disks Outdated\"", do_allow, .setup = true },

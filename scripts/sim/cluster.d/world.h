@@ -181,7 +181,7 @@ struct world {
 	struct drbd_disk_conf disk_conf;
 	struct drbd_net_conf net_conf;
 	struct drbd_peer_device_conf peer_conf;
-	u64 net_latency, net_buffer, disk_latency, helper_latency, helper_minimum;
+	u64 net_latency, net_buffer, disk_latency, helper_latency, helper_minimum, attach_delay;
 	u64 max_protocol;		/* each node takes its peers for no newer than this */
 	bool day0, torn, lossy, overlap, reckless, may_force, blind_fencing, partial_mesh;
 	int hostile;			/* how dense the mutations are, up to 1000 */
