@@ -477,7 +477,7 @@ static bool would_vote_for_stale_peer(const struct drbd_handshake *h,
 static bool primary_would_switch_data(const struct drbd_handshake *h,
 				      enum drbd_strategy strategy)
 {
-	bool older = h->peer_lags && h->own_disk <= DRBD_D_INCONSISTENT &&
+	bool older = h->peer_lags && h->own_disk <= DRBD_D_OUTDATED &&
 		     h->peer_disk == DRBD_D_UP_TO_DATE;
 	bool newer = !h->second_primary && h->own_disk <= DRBD_D_OUTDATED &&
 		     drbd_uuid_superseded(h->c.ids, h->own_disk, h->c.view,

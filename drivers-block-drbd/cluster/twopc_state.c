@@ -330,6 +330,10 @@ void drbd_confirm_consistent_disks(struct drbd_resource *res)
 		    !drbd_uuid_equal(st->s.dev[d].current_uuid,
 				     st->s.dev[d].exposed_uuid))
 			continue;
+		/* With fencing, an absent node may have gone on without us. */
+		if (!st->s.dev[d].proven &&
+		    !drbd_state_may_be_up_to_date(&st->s, d))
+			continue;
 		/* A diskless peer has seen later writes of a lost Primary. */
 		if (st->s.dev[d].new.disk == DRBD_D_CONSISTENT && dev &&
 		    drbd_device_behind_diskless_peer(dev, true))

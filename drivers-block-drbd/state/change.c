@@ -672,6 +672,15 @@ enum drbd_rv drbd_change_commit(struct drbd_change *chg, enum drbd_rv rv)
 		if (role != conn->old.peer_role && role != DRBD_ROLE_UNKNOWN)
 			conn->new.may_be_primary = role == DRBD_ROLE_PRIMARY;
 	}
+	for (i = 0; i < st->s.ndev; i++) {
+		struct drbd_state_dev *dev = &st->s.dev[i];
+		enum drbd_disk disk = dev->new.disk;
+
+		if (disk >= DRBD_D_INCONSISTENT)
+			dev->outdate_missed = false;
+		if (disk == DRBD_D_UP_TO_DATE || disk == DRBD_D_DISKLESS)
+			dev->proven = disk == DRBD_D_UP_TO_DATE;
+	}
 	st->now.n = 0;
 	drbd_state_immediate_effects(&st->s, chg->flags, &st->now);
 	drbd_state_change_queue_work(chg);

@@ -14,6 +14,7 @@
 #include <linux/minmax.h>
 
 #include "change_rules.h"
+#include "flag_rules.h"
 #include "meta_types.h"
 #include "quorum_rules.h"
 
@@ -85,6 +86,22 @@ static bool peer_negotiates(const struct drbd_state_pd *pd)
 	return pd->new.disk >= DRBD_D_NEGOTIATING && pd->new.repl != DRBD_R_OFF;
 }
 
+/* Does a connected diskless Primary expose the generation of this disk? */
+static bool diskless_primary_matches(const struct rule_ctx *at)
+{
+	unsigned int c;
+
+	for (c = 0; c < at->s->nconn; c++) {
+		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
+
+		if (at->s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY &&
+		    pd->new.disk == DRBD_D_DISKLESS &&
+		    drbd_uuid_equal(pd->current_uuid, at->dev->current_uuid))
+			return true;
+	}
+	return false;
+}
+
 /* Does a connected Primary, with or without a disk, have another UUID? */
 static bool primary_differs(const struct rule_ctx *at)
 {
@@ -100,6 +117,39 @@ static bool primary_differs(const struct rule_ctx *at)
 	}
 	return drbd_state_foreign_primary(at->s, at->d) ||
 	       drbd_state_misses_primary(at->s, at->d);
+}
+
+/* Is another disk out of reach, or detached? */
+static bool other_disk_absent(const struct rule_ctx *at)
+{
+	u64 present = drbd_node_mask(at->s->node_id);
+	unsigned int i;
+
+	for (i = 0; i < at->s->nconn; i++) {
+		if (peer_negotiates(drbd_state_pd(at->s, at->d, i)))
+			present |= drbd_node_mask(at->s->conn[i].node_id);
+	}
+	for (i = 0; i < DRBD_NODES; i++) {
+		if (at->dev->slot_flags[i] & DRBD_MDF_PEER_DEVICE_SEEN &&
+		    !(present & drbd_node_mask(i)))
+			return true;
+	}
+	return false;
+}
+
+/*
+ * An UpToDate peer that becomes our sync target says nothing about a disk that
+ * was Inconsistent, nor about an absent one that may be newer than both.
+ */
+static bool target_proves_nothing(const struct rule_ctx *at,
+				  const struct drbd_state_pd *pd)
+{
+	if (pd->new.neg != DRBD_R_WF_BITMAP_S)
+		return false;
+	if (!(at->dev->md_flags & DRBD_MDF_CONSISTENT))
+		return true;
+	return at->s->new.role != DRBD_ROLE_PRIMARY && other_disk_absent(at) &&
+	       !drbd_uuid_equal(pd->current_uuid, at->dev->current_uuid);
 }
 
 /*
@@ -130,6 +180,8 @@ static enum drbd_disk negotiated_disk(const struct rule_ctx *at)
 			no_result = true;
 		if (pd->new.neg == DRBD_R_WF_BITMAP_T)
 			target = true;
+		if (target_proves_nothing(at, pd))
+			continue;
 		if (pd->new.neg == DRBD_R_WF_BITMAP_S &&
 		    pd->new.disk == DRBD_D_UP_TO_DATE)
 			source = true;
@@ -175,6 +227,10 @@ static void finish_negotiation(const struct rule_ctx *at)
 	disk = negotiated_disk(at);
 	if (disk == DRBD_D_NEGOTIATING)
 		return;
+	/* As on connect; see follow_diskless_primary(). */
+	if (disk == DRBD_D_CONSISTENT && diskless_primary_matches(at) &&
+	    !primary_differs(at) && !drbd_state_hold_active(at->s))
+		disk = DRBD_D_UP_TO_DATE;
 	at->dev->new.disk = disk;
 	/*
 	 * An Inconsistent source still exchanges bitmaps, as the target waits
@@ -668,7 +724,7 @@ static bool reads_from_peers(const struct rule_ctx *at)
 		       drbd_state_resync_rolls_back(at->s, at->d, at->c);
 
 	return at->dev->new.disk == DRBD_D_DISKLESS ||
-	       (at->dev->new.disk <= DRBD_D_INCONSISTENT &&
+	       (at->dev->new.disk <= DRBD_D_OUTDATED &&
 		at->pd->old.repl >= DRBD_R_ESTABLISHED && may_lag);
 }
 

@@ -1403,8 +1403,7 @@ static bool needs_lost_peer_twopc(const struct drbd_state_vector *s)
 		    diskless_primary_demoted(s, d))
 			return true;
 		if (diskless_primary_loses_vote(s, d) ||
-		    resync_leaves_all_consistent(s, d) ||
-		    drbd_state_weak_attach(s, d))
+		    resync_leaves_all_consistent(s, d))
 			return true;
 		if (s->dev[d].old.disk == DRBD_D_UP_TO_DATE &&
 		    s->dev[d].new.disk == DRBD_D_CONSISTENT)

@@ -256,13 +256,6 @@ bool drbd_state_all_quorate(const struct drbd_state_vector *s,
 	return true;
 }
 
-/* The transaction that made this node weak could not outdate a detached disk. */
-bool drbd_state_weak_attach(const struct drbd_state_vector *s, unsigned int d)
-{
-	return s->weak && s->dev[d].old.disk <= DRBD_D_NEGOTIATING &&
-	       s->dev[d].new.disk > DRBD_D_OUTDATED;
-}
-
 /* Is any peer Primary in the proposed state? */
 bool drbd_state_peer_is_primary(const struct drbd_state_vector *s)
 {
@@ -749,6 +742,9 @@ void drbd_state_outdate_weak_disks(struct drbd_state_vector *s, u64 primaries)
 	for (d = 0; d < s->ndev; d++)
 		all = all && only_good_disk(s, d, primaries);
 	for (d = 0; d < s->ndev; d++) {
+		if (s->dev[d].new.disk < DRBD_D_INCONSISTENT &&
+		    !only_good_disk(s, d, primaries))
+			s->dev[d].outdate_missed = true;
 		if (s->dev[d].new.disk > DRBD_D_OUTDATED &&
 		    (all || !only_good_disk(s, d, primaries)))
 			s->dev[d].new.disk = DRBD_D_OUTDATED;
@@ -883,8 +879,11 @@ u64 drbd_state_compared_peers(const struct drbd_state_vector *s, unsigned int d)
 enum drbd_disk drbd_state_disk_from_md(const struct drbd_state_vector *s,
 				       unsigned int d)
 {
-	return drbd_md_initial_disk(s->dev[d].md_flags,
-				    drbd_state_may_be_up_to_date(s, d));
+	u32 flags = s->dev[d].md_flags;
+
+	if (s->dev[d].outdate_missed)
+		flags &= ~DRBD_MDF_WAS_UP_TO_DATE;
+	return drbd_md_initial_disk(flags, drbd_state_may_be_up_to_date(s, d));
 }
 
 /*

@@ -196,6 +196,7 @@ struct drbd_state_dev {
 	u32 md_flags;		/* DRBD_MDF_* of the metadata */
 	/* per-peer metadata flags (DRBD_MDF_PEER_* etc.), by node id */
 	u32 slot_flags[DRBD_NODES];
+	bool proven;		/* it has been UpToDate since the attach */
 	bool md_v08;		/* the metadata is in the format of DRBD 8.4 */
 	/* the node may keep the quorum it had before a reboot */
 	bool restore_quorum;
@@ -206,6 +207,7 @@ struct drbd_state_dev {
 	/* writes to this volume are in flight, with the activity log off */
 	bool unlogged_writes;
 	bool outdated;		/* the outdate command is still in force */
+	bool outdate_missed;	/* it was to be outdated while detached */
 	bool unregistered;	/* the device is being deleted */
 	bool disks_changed;	/* the last change may move data around */
 	bool call_local_io_error; /* on-io-error is call-local-io-error */
@@ -331,7 +333,6 @@ bool drbd_state_suspended(const struct drbd_state_vector *s,
 			  enum drbd_state_when when);
 bool drbd_state_all_quorate(const struct drbd_state_vector *s,
 			    enum drbd_state_when when);
-bool drbd_state_weak_attach(const struct drbd_state_vector *s, unsigned int d);
 bool drbd_state_peer_is_primary(const struct drbd_state_vector *s);
 bool drbd_state_fencer_returns(const struct drbd_state_vector *s);
 bool drbd_state_hold_active(const struct drbd_state_vector *s);
