@@ -112,6 +112,7 @@ static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 	h->peer_lags = drbd_peer_lags_exposed(pd);
 	h->peer_forks = drbd_uuid_peer_forks(&dev->uuids, &env, &pd->uuids,
 					     h->peer_role == DRBD_ROLE_PRIMARY);
+	h->has_data = drbd_uuid_data_accessible(&env);
 	h->last_disk = drbd_uuid_last_disk(&env);
 	h->early = READ_ONCE(conn->handshakes) <= EARLY_HANDSHAKES;
 	h->dry_run = h->c.connecting && drbd_handshake_is_dry_run(conn);

@@ -482,9 +482,9 @@ static bool primary_would_switch_data(const struct drbd_handshake *h,
 	bool newer = !h->second_primary && h->own_disk <= DRBD_D_OUTDATED &&
 		     drbd_uuid_superseded(h->c.ids, h->own_disk, h->c.view,
 					  strategy);
-	/* It may have last writes that our sync source has missed. */
+	/* It may have last writes that the source we read from has missed. */
 	bool crashed = !h->second_primary && h->other_source != DRBD_NO_NODE &&
-		       h->peer_disk >= DRBD_D_CONSISTENT &&
+		       h->has_data && h->peer_disk >= DRBD_D_CONSISTENT &&
 		       h->c.view->flags & DRBD_UUID_FLAG_CRASHED_PRIMARY &&
 		       h->c.view->flags & DRBD_UUID_FLAG_STABLE;
 

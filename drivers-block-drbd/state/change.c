@@ -676,8 +676,12 @@ enum drbd_rv drbd_change_commit(struct drbd_change *chg, enum drbd_rv rv)
 		struct drbd_state_dev *dev = &st->s.dev[i];
 		enum drbd_disk disk = dev->new.disk;
 
-		if (disk >= DRBD_D_INCONSISTENT)
+		/* A connected Primary no longer takes the disk for Outdated. */
+		if (disk >= DRBD_D_INCONSISTENT ||
+		    (!st->s.weak && drbd_state_peer_is_primary(&st->s)))
 			dev->outdate_missed = false;
+		if (drbd_state_escapes_fencing(&st->s, i))
+			dev->outdate_missed = true;
 		if (disk == DRBD_D_UP_TO_DATE || disk == DRBD_D_DISKLESS)
 			dev->proven = disk == DRBD_D_UP_TO_DATE;
 	}

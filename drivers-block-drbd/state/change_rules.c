@@ -571,14 +571,18 @@ static void undo_outdate(const struct rule_ctx *at)
 /*
  * A disk with the same data as a connecting Primary is UpToDate. This must
  * happen in the same change, as a Primary sends nothing to a Consistent disk.
+ * Without a Primary, a stable Secondary will do, as for an Outdated disk.
  */
-static bool joins_primary(const struct rule_ctx *at)
+static bool joins_good_peer(const struct rule_ctx *at)
 {
 	const struct drbd_state_pd *pd = at->pd;
 
 	return pd->old.repl < DRBD_R_ESTABLISHED &&
 	       pd->new.repl == DRBD_R_ESTABLISHED &&
-	       at->conn->new.peer_role == DRBD_ROLE_PRIMARY &&
+	       (at->conn->new.peer_role == DRBD_ROLE_PRIMARY ||
+		(pd->stable && !at->dev->proven &&
+		 !drbd_state_hold_active(at->s) &&
+		 !drbd_state_peer_is_primary(at->s))) &&
 	       pd->new.disk == DRBD_D_UP_TO_DATE &&
 	       drbd_uuid_equal(pd->current_uuid, at->dev->current_uuid);
 }
@@ -616,7 +620,7 @@ static void settle_consistent(const struct rule_ctx *at)
 	     !drbd_state_foreign_primary(at->s, at->d) &&
 	     (pd->old.disk == DRBD_D_CONSISTENT ||
 	      peer_attached_same_uuid(at))) ||
-	    joins_primary(at))
+	    joins_good_peer(at))
 		raise_disk(at, DRBD_D_UP_TO_DATE);
 }
 

@@ -256,6 +256,29 @@ bool drbd_state_all_quorate(const struct drbd_state_vector *s,
 	return true;
 }
 
+/*
+ * Does a Primary go on without the detached disk @d? It does not fence a node
+ * that is connected. A disk that is detached after the promotion stores that it
+ * is Outdated; see md_data_flags().
+ */
+bool drbd_state_escapes_fencing(const struct drbd_state_vector *s,
+				unsigned int d)
+{
+	unsigned int c;
+
+	if (s->dev[d].new.disk != DRBD_D_DISKLESS)
+		return false;
+	if (s->new.role != DRBD_ROLE_PRIMARY && !drbd_state_peer_is_primary(s))
+		return false;
+	for (c = 0; c < s->nconn; c++) {
+		if (s->conn[c].fencing != DRBD_FENCING_DONT_CARE &&
+		    s->conn[c].new.cstate == DRBD_C_CONNECTED &&
+		    drbd_state_pd(s, d, c)->new.disk == DRBD_D_UP_TO_DATE)
+			return true;
+	}
+	return false;
+}
+
 /* Is any peer Primary in the proposed state? */
 bool drbd_state_peer_is_primary(const struct drbd_state_vector *s)
 {

@@ -333,6 +333,8 @@ bool drbd_state_suspended(const struct drbd_state_vector *s,
 			  enum drbd_state_when when);
 bool drbd_state_all_quorate(const struct drbd_state_vector *s,
 			    enum drbd_state_when when);
+bool drbd_state_escapes_fencing(const struct drbd_state_vector *s,
+				unsigned int d);
 bool drbd_state_peer_is_primary(const struct drbd_state_vector *s);
 bool drbd_state_fencer_returns(const struct drbd_state_vector *s);
 bool drbd_state_hold_active(const struct drbd_state_vector *s);

@@ -513,6 +513,10 @@ void judge_observe(void)
 		return;
 	for_each_member(n)
 		for_each_volume(v)
+			if (n->vol[v].set_aside && !world.res_opts.quorum && (n->view.primary || reaches_other_primary(n)))
+				unguarded = "a detached disk is not fenced";
+	for_each_member(n)
+		for_each_volume(v)
 			track_last_good(n, v);
 	for_each_volume(v) {
 		/* With the protocol of 8.4, a Primary starts its own generation without any request. */
@@ -549,6 +553,40 @@ void judge_observe(void)
 			if (world.net_conf.two_primaries && world.res_opts.quorum && m != n && n->view.primary && m->view.primary &&
 			    !(n->view.connected & ID(m)) && n->view.connected & m->view.connected)
 				unguarded = "two Primaries have lost their link, but not the node between them";
+}
+
+static bool is_target(enum drbd_repl repl)
+{
+	return repl == DRBD_R_SYNC_TARGET || repl == DRBD_R_PAUSED_SYNC_T;
+}
+
+/*
+ * An Inconsistent disk only improves after a resync, or by force. New metadata is exempt until its first resync begins, because
+ * new-current-uuid may skip that. Without memory, events are merged, and can hide a whole resync.
+ */
+void judge_state_change(struct node *n, const struct drbd_state_vector *s)
+{
+	for (unsigned int d = 0; d < s->ndev && !world.ruined && !world.nomem_until; d++) {
+		enum drbd_disk was = s->dev[d].old.disk, is = s->dev[d].new.disk;
+		struct replica *r = &n->vol[s->dev[d].volume];
+
+		r->needs_resync |= was > DRBD_D_INCONSISTENT && is == DRBD_D_INCONSISTENT;
+		for (unsigned int c = 0; c < s->nconn; c++) {
+			const struct drbd_pd_vals *old = &drbd_state_pd(s, d, c)->old, *new = &drbd_state_pd(s, d, c)->new;
+
+			if (!is_target(old->repl) && is_target(new->repl))
+				r->needs_resync |= is == DRBD_D_INCONSISTENT;
+			if (is_target(old->repl) && new->repl == DRBD_R_ESTABLISHED && min(is, new->disk) >= DRBD_D_INCONSISTENT)
+				r->needs_resync = false;
+		}
+		r->set_aside &= was >= DRBD_D_INCONSISTENT || is < DRBD_D_INCONSISTENT;
+		/* A crash or a failure may have kept the state from being stored. */
+		if (was == DRBD_D_DISKLESS && is == DRBD_D_ATTACHING && r->needs_resync && r->hit)
+			r->needs_resync = !disk_is_consistent(n, s->dev[d].volume);
+		if (r->needs_resync && is > DRBD_D_INCONSISTENT)
+			failure("Inconsistent disk improves without a resync", "n%d/%d goes from %s to %s", n->id, s->dev[d].volume,
+				drbd_disk_name(was), drbd_disk_name(is));
+	}
 }
 
 /* Takes the power from the disks of @n, to see what they lose. */
@@ -601,6 +639,16 @@ static bool is_spare(const struct node *n, int vol)
 	return false;
 }
 
+/* Is @n out of reach of all Primaries? Then a clean detach loses nothing, even of the last good disk. */
+bool judge_set_aside(struct node *n, int vol)
+{
+	judge_observe();
+	if (n->view.primary || reaches_other_primary(n))
+		return false;
+	n->vol[vol].set_aside = true;
+	return true;
+}
+
 /* May this disk fail, or be given up? The last good one only in a reckless schedule. */
 bool judge_give_up(struct node *n, int vol, const char *how)
 {
@@ -629,6 +677,7 @@ void judge_replace(struct node *n)
 				unguarded = "a node was replaced while another one was missing";
 		n->vol[v].behind = true;
 		n->vol[v].last_good = 0;
+		n->vol[v].needs_resync = false;
 	}
 }
 
@@ -768,7 +817,7 @@ void judge_force(struct node *n)
 {
 	for_each_volume(v)
 		if (n->view.vol[v].disk != DRBD_D_UP_TO_DATE)
-			n->vol[v].behind = n->vol[v].catching_up = false;
+			n->vol[v].behind = n->vol[v].catching_up = n->vol[v].needs_resync = false;
 }
 
 /* ---- requests ---- */

@@ -524,7 +524,12 @@ static void do_detach(struct life *life, struct step *s)
 {
 	bool connected = s->node->view.connected;
 
-	GIVE_UP(life, s->node, s->vol, NONE, detach, &(struct drbd_detach_parms){ .force = flag(s, "force") });
+	if (!flag(s, "force") && !s->node->diskless && judge_set_aside(s->node, s->vol)) {
+		ADMIN(life, s->vol, NONE, detach, &(struct drbd_detach_parms){});
+		sim_sleep(SEC);
+	} else {
+		GIVE_UP(life, s->node, s->vol, NONE, detach, &(struct drbd_detach_parms){ .force = flag(s, "force") });
+	}
 	if (connected)
 		judge_detach_ended(s->node, s->vol);
 }
@@ -965,7 +970,7 @@ static const struct verb verbs[] = {
 	{ "flood", "Np# [state]", "send the UUIDs of volume 0 so many times; state: or that its resync is paused and resumed",
 	  .command = do_flood },
 	{ "attach", "Nv [discard]", "discard: --discard-my-data", .command = do_attach },
-	{ "detach", "Nv [force]", "like the next three, fail and replace: not the last good disk", .command = do_detach },
+	{ "detach", "Nv [force]", "like the next three, fail and replace: not the last good disk, except without force and out of reach of a Primary", .command = do_detach },
 	{ "del-minor", "Nv", "as soon as it is Diskless; up creates it again", .command = do_del_minor },
 	{ "add-disk", "N", "to a diskless node, thin if the others are; needs spare-slots", .command = do_add_disk },
 	{ "drop-disk", "N", "detach for good, and free its bitmap slots", .command = do_drop_disk },

@@ -71,6 +71,8 @@ struct replica {
 	bool io_error;			/* @faulty because a request has failed */
 	bool failed_last;		/* Inconsistent by an I/O error, when it was the last UpToDate disk */
 	bool crashed_primary;		/* lost power as Primary, and has not been in sync with all peers since */
+	bool needs_resync;		/* has become Inconsistent, and no resync has ended since */
+	bool set_aside;			/* see judge_set_aside(); until it is attached again */
 	bool lowered;			/* has gone from UpToDate to Outdated or Inconsistent */
 	bool up_to_date, consistent, primary;	/* when the judge last looked */
 	bool behind;			/* a Primary has written without it */
@@ -360,6 +362,8 @@ void judge_replace(struct node *n);
 void judge_discard(u32 winners);
 void judge_both_sides_kept(void);
 void judge_ruin(const char *why);
+bool judge_set_aside(struct node *n, int vol);
+void judge_state_change(struct node *n, const struct drbd_state_vector *s);
 void judge_detach_ended(struct node *n, int vol);
 void judge_split_brain(struct node *n, int peer, bool by_policy);
 bool judge_is_stale(const struct node *n);
