@@ -539,7 +539,9 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 	 * the disk states are. So a disk that was not UpToDate sends
 	 * PRIMARY_LOST_QUORUM instead, which a better disk state overrides.
 	 */
-	bool yields = crashed && (connecting || attach) &&
+	bool yields = crashed &&
+		      (connecting || attach ||
+		       pd->state.disk <= DRBD_D_NEGOTIATING) &&
 		      !(sd->md_flags & DRBD_MDF_WAS_UP_TO_DATE) &&
 		      drbd_crash_outranks_disks(conn);
 	/* discard-my-data is not meant for data that has arrived since. */
