@@ -346,6 +346,33 @@ void drbd_confirm_consistent_disks(struct drbd_resource *res)
 	}
 }
 
+/* A far disk may be detached, and then cannot store that it is Outdated. */
+static void drbd_assume_outdated(struct drbd_resource *res, unsigned int d,
+				 unsigned int c)
+{
+	struct drbd_state_vector *s = &res->st.s;
+	struct drbd_device *dev = xa_load(&res->devices, s->dev[d].volume);
+
+	drbd_state_pd(s, d, c)->new.disk = DRBD_D_OUTDATED;
+	if (dev)
+		dev->doubted |= drbd_node_mask(s->conn[c].node_id);
+}
+
+/* Without a Primary, the disks of far @members can recover unnoticed. */
+static void drbd_doubt_far_members(struct drbd_resource *res, u64 members)
+{
+	const struct drbd_state_vector *s = &res->st.s;
+	struct drbd_device *dev;
+	unsigned long i;
+
+	for (i = 0; i < s->nconn; i++) {
+		if (s->conn[i].old.cstate == DRBD_C_CONNECTED)
+			members &= ~drbd_node_mask(s->conn[i].node_id);
+	}
+	xa_for_each(&res->devices, i, dev)
+		dev->doubted |= members;
+}
+
 static void drbd_twopc_outdate_peer(struct drbd_resource *res, int peer)
 {
 	struct drbd_states *st = &res->st;
@@ -359,7 +386,8 @@ static void drbd_twopc_outdate_peer(struct drbd_resource *res, int peer)
 		if (c >= 0) {
 			struct drbd_state_pd *pd = drbd_state_pd(&st->s, d, c);
 
-			pd->new.disk = min(pd->new.disk, DRBD_D_OUTDATED);
+			if (pd->new.disk > DRBD_D_OUTDATED)
+				drbd_assume_outdated(res, d, c);
 		} else if (dev) {
 			st->s.dev[d].slot_flags[peer] |= DRBD_MDF_PEER_OUTDATED;
 			dev->md_dirty = true;
@@ -368,8 +396,9 @@ static void drbd_twopc_outdate_peer(struct drbd_resource *res, int peer)
 }
 
 /* The nodes in @far learn of our promotion indirectly, and outdate. */
-static void drbd_outdate_indirect_peers(struct drbd_states *st, u64 far)
+static void drbd_outdate_indirect_peers(struct drbd_resource *res, u64 far)
 {
+	struct drbd_states *st = &res->st;
 	unsigned int c, d;
 
 	for (c = 0; c < st->s.nconn; c++) {
@@ -380,7 +409,7 @@ static void drbd_outdate_indirect_peers(struct drbd_states *st, u64 far)
 
 			if (pd->bitmap && pd->new.repl < DRBD_R_ESTABLISHED &&
 			    pd->new.disk == DRBD_D_UNKNOWN)
-				pd->new.disk = DRBD_D_OUTDATED;
+				drbd_assume_outdated(res, d, c);
 		}
 	}
 }
@@ -504,7 +533,7 @@ static void drbd_twopc_propose(struct drbd_resource *res,
 		if (cl->own->modify)
 			cl->own->modify(res, cl->own, true);
 		if (apply->far_nodes)
-			drbd_outdate_indirect_peers(st, apply->far_nodes);
+			drbd_outdate_indirect_peers(res, apply->far_nodes);
 	} else if (apply->scope != DRBD_TWOPC_NOT_LOCAL) {
 		struct drbd_connection *conn =
 			xa_load(&res->connections, msg->initiator);
@@ -524,6 +553,9 @@ static void drbd_twopc_propose(struct drbd_resource *res,
 	cl->last_primaries = apply->primary_nodes ?: cl->last_primaries;
 	if (hweight64(apply->primary_nodes) != 1)
 		cl->had_two_primaries = apply->primary_nodes;
+	/* A node that goes down is far until its last disconnect. */
+	if (!apply->primary_nodes && !drbd_twopc_is_disconnect(msg))
+		drbd_doubt_far_members(res, apply->members);
 	if (apply->peer_outdated)
 		drbd_twopc_outdate_peer(res, msg->initiator);
 	st->s.weak = apply->outdate || (st->s.weak && apply->far_primary);
@@ -633,6 +665,11 @@ enum drbd_rv drbd_twopc_commit_local(struct drbd_resource *res,
 		drbd_twopc_drop_peer(res, msg->target, msg);
 	if (rv >= DRBD_SS_SUCCESS && apply->departed)
 		drbd_twopc_drop_departed(&res->st, apply->departed);
+	/* A peer that has only left us can still be resynced by others. */
+	if (!apply->primary_nodes) {
+		guard(spinlock_irq)(&res->st.lock);
+		res->cluster.known_lost &= ~apply->members | apply->departed;
+	}
 	drbd_md_sync_all(res);
 	/* The peers may have applied a change that has failed here. */
 	/* Also report a recovered disk before COMMIT, or they recover too. */

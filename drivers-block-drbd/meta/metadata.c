@@ -296,6 +296,12 @@ void drbd_device_state_changed(struct drbd_device *dev)
 		    s->old.role != DRBD_ROLE_PRIMARY &&
 		    s->old.members & drbd_node_mask(s->conn[c].node_id))
 			dev->uuids.attached = dev->uuids.current_uuid;
+		/* Such a resync may also end within that generation. */
+		if (drbd_state_pd(s, d, c)->old.repl == DRBD_R_OFF &&
+		    drbd_state_pd(s, d, c)->old.disk == DRBD_D_INCONSISTENT &&
+		    s->old.role != DRBD_ROLE_PRIMARY)
+			dev->doubted |= s->old.members &
+					drbd_node_mask(s->conn[c].node_id);
 		/* Peer acks that name this node can be trusted again. */
 		if (drbd_repl_is_source(drbd_state_pd(s, d, c)->old.repl) ||
 		    drbd_both_up_to_date(s, d, c))

@@ -815,6 +815,12 @@ static int drbd_outdate_change(struct drbd_cmd *cmd)
 		drbd_change_cancel(&chg);
 		return DRBD_ERR_MINOR_INVALID;
 	}
+	/* It would end the attach without a look at metadata or peers. */
+	if (res->st.s.dev[d].old.disk == DRBD_D_ATTACHING ||
+	    res->st.s.dev[d].old.disk == DRBD_D_NEGOTIATING) {
+		drbd_change_cancel(&chg);
+		return DRBD_SS_IN_TRANSIENT_STATE;
+	}
 	res->st.s.dev[d].new.disk = DRBD_D_OUTDATED;
 	/* A peer that has just become stable must not undo this. */
 	for (c = 0; c < res->st.s.nconn; c++)

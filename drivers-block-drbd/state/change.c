@@ -657,6 +657,7 @@ enum drbd_rv drbd_change_commit(struct drbd_change *chg, enum drbd_rv rv)
 	__releases(&chg->st->lock)
 {
 	struct drbd_states *st = chg->st;
+	bool fencing = false;
 	unsigned int i;
 
 	if (rv < DRBD_SS_SUCCESS && chg->verbose)
@@ -671,19 +672,27 @@ enum drbd_rv drbd_change_commit(struct drbd_change *chg, enum drbd_rv rv)
 
 		if (role != conn->old.peer_role && role != DRBD_ROLE_UNKNOWN)
 			conn->new.may_be_primary = role == DRBD_ROLE_PRIMARY;
+		fencing |= conn->fencing != DRBD_FENCING_DONT_CARE;
 	}
 	for (i = 0; i < st->s.ndev; i++) {
 		struct drbd_state_dev *dev = &st->s.dev[i];
 		enum drbd_disk disk = dev->new.disk;
 
-		/* A connected Primary no longer takes the disk for Outdated. */
+		/*
+		 * A connected Primary no longer takes the disk for Outdated.
+		 * But it may have written without fencing it.
+		 */
 		if (disk >= DRBD_D_INCONSISTENT ||
-		    (!st->s.weak && drbd_state_peer_is_primary(&st->s)))
+		    (!st->s.weak && !fencing &&
+		     drbd_state_peer_is_primary(&st->s)))
 			dev->outdate_missed = false;
 		if (drbd_state_escapes_fencing(&st->s, i))
 			dev->outdate_missed = true;
 		if (disk == DRBD_D_UP_TO_DATE || disk == DRBD_D_DISKLESS)
 			dev->proven = disk == DRBD_D_UP_TO_DATE;
+		/* Others may go on without it, unless it only reconciles. */
+		if (disk <= DRBD_D_OUTDATED && !drbd_state_hold_active(&st->s))
+			dev->proven = false;
 	}
 	st->now.n = 0;
 	drbd_state_immediate_effects(&st->s, chg->flags, &st->now);
