@@ -600,6 +600,10 @@ static bool peer_disk_returns(const struct rule_ctx *at)
 		return false;
 	if (pd->old.disk == DRBD_D_NEGOTIATING)
 		return pd->new.disk > DRBD_D_NEGOTIATING;
+	/* Disks that are attached at the same time do not negotiate. */
+	if (pd->old.disk == DRBD_D_DISKLESS)
+		return pd->new.disk >= DRBD_D_CONSISTENT &&
+		       drbd_uuid_equal(pd->current_uuid, at->dev->current_uuid);
 	return pd->old.disk == DRBD_D_INCONSISTENT &&
 	       pd->new.disk == DRBD_D_UP_TO_DATE && pd->stable &&
 	       !pd->oos_bits &&
