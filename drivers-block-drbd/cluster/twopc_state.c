@@ -667,8 +667,13 @@ enum drbd_rv drbd_twopc_commit_local(struct drbd_resource *res,
 		drbd_twopc_drop_departed(&res->st, apply->departed);
 	/* A peer that has only left us can still be resynced by others. */
 	if (!apply->primary_nodes) {
+		u64 far = apply->members & ~apply->departed;
+		struct drbd_device *dev;
+		unsigned long volume;
+
 		guard(spinlock_irq)(&res->st.lock);
-		res->cluster.known_lost &= ~apply->members | apply->departed;
+		xa_for_each(&res->devices, volume, dev)
+			res->cluster.known_lost &= ~(far & dev->doubted);
 	}
 	drbd_md_sync_all(res);
 	/* The peers may have applied a change that has failed here. */

@@ -1059,7 +1059,7 @@ bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 }
 
 /*
- * Mask of the absent peers that we may take for left behind, but the UUIDs of the
+ * Mask of the absent peers that our UUIDs show as left behind, but those of the
  * connecting @pd do not. drbd_detect_finished_resyncs() misses them if @pd
  * becomes our resync target, and that resync then overwrites the evidence.
  */
@@ -1067,11 +1067,11 @@ static u64 drbd_peers_caught_up(struct drbd_peer_device *pd)
 {
 	struct drbd_device *dev = pd->dev;
 	struct drbd_states *st = &dev->res->st;
-	unsigned int c, disk = drbd_req_state(dev)->old.disk;
 	u64 nodes = 0;
+	unsigned int c;
 
-	if (disk < DRBD_D_INCONSISTENT || !pd->uuids_valid ||
-	    drbd_uuid_unset(pd->uuids.current_uuid))
+	if (drbd_req_state(dev)->old.disk < DRBD_D_INCONSISTENT ||
+	    !pd->uuids_valid || drbd_uuid_unset(pd->uuids.current_uuid))
 		return 0;
 	for (c = 0; c < st->s.nconn; c++) {
 		int n = st->s.conn[c].node_id;
@@ -1083,13 +1083,13 @@ static u64 drbd_peers_caught_up(struct drbd_peer_device *pd)
 		    st->s.conn[c].fencing != DRBD_FENCING_DONT_CARE)
 			continue;
 		/* A day-0 disk cannot have revived a later generation. */
-		if (!pd->uuids.history[0] && dev->uuids.slots[n].uuid &&
+		if (!pd->uuids.history[0] &&
 		    !drbd_uuid_equal(pd->uuids.current_uuid,
 				     dev->uuids.slots[n].uuid))
 			continue;
 		if (n != pd->conn->node_id && sp->old.repl == DRBD_R_OFF &&
-		    !sp->old.forced_out && !pd->uuids.bitmap[n] &&
-		    (dev->uuids.slots[n].uuid || disk == DRBD_D_CONSISTENT))
+		    !sp->old.forced_out && dev->uuids.slots[n].uuid &&
+		    !pd->uuids.bitmap[n])
 			nodes |= drbd_node_mask(n);
 	}
 	return nodes;

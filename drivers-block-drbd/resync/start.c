@@ -716,6 +716,14 @@ static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 		drbd_sync_uuid_queue(pd);
 	}
 	rv = drbd_change_end(&chg);
+	/* Far nodes have joined since the last count. The target is waiting. */
+	if (rv == DRBD_SS_NO_QUORUM && !target) {
+		drbd_states_recalc(st, "members");
+		guard(spinlock_irq)(&st->lock);
+		r->todo |= DRBD_RESYNC_START;
+		drbd_resync_kick(pd, POSTPONE_MS);
+		return;
+	}
 	if (rv < DRBD_SS_SUCCESS) {
 		drbd_warn(pd, "resync cannot start: %s (%d)\n",
 			  drbd_rv_text(rv), rv);
