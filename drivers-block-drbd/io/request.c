@@ -255,7 +255,9 @@ void drbd_req_end_master(struct drbd_req *req, blk_status_t status)
 	lockdep_assert_held(&req->dev->res->st.lock);
 
 	trace_drbd_request_complete(req, blk_status_to_errno(status));
-	req->master->bi_status = status;
+	/* Keep the error of a part that was split off. */
+	if (status)
+		req->master->bi_status = status;
 	bio_end_io_acct(req->master, req->begun);
 	bio_list_add(&dev->res->finished, req->master);
 	req->master = NULL;

@@ -1265,7 +1265,8 @@ static bool drbd_direct_read_retry(struct drbd_device *dev, struct bio *master,
 	}
 	if (io->error || (!io->quorate && !dev->res->st.s.suspend_on_no_quorum))
 		status = status ?: BLK_STS_IOERR;
-	master->bi_status = status;
+	if (status)
+		master->bi_status = status;
 	return false;
 }
 

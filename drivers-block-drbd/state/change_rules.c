@@ -754,6 +754,20 @@ static bool other_primary_caught_up(const struct rule_ctx *at)
 }
 
 /*
+ * This Secondary has good data from other peers. One that was not UpToDate when
+ * it connected has not been compared, and can be of a diverged generation. Old
+ * peers do not report the UUID that a skipped initial sync gives them.
+ */
+static bool peer_recovers_beside_others(const struct rule_ctx *at)
+{
+	return at->s->new.role == DRBD_ROLE_SECONDARY &&
+	       at->pd->old.disk != DRBD_D_UNKNOWN &&
+	       !drbd_uuid_equal(at->pd->current_uuid, DRBD_UUID_JUST_CREATED) &&
+	       !drbd_state_peer_is_primary(at->s) &&
+	       drbd_state_has_good_data(at->s, at->d, DRBD_OLD);
+}
+
+/*
  * A node that reads from its peers must not go back to other data than it has
  * exposed. So a peer with another UUID counts as Consistent, and gets no I/O.
  */
@@ -769,7 +783,8 @@ static void distrust_peer(const struct rule_ctx *at)
 	if (at->s->new.role == DRBD_ROLE_SECONDARY && pd->has_exposed)
 		return;
 	if (at->conn->features & DRBD_STATE_FF_RS_SKIP_UUID ||
-	    drbd_state_peer_missed_uuid(at->s, at->d, at->c)) {
+	    drbd_state_peer_missed_uuid(at->s, at->d, at->c) ||
+	    peer_recovers_beside_others(at)) {
 		if (pd->old.disk == DRBD_D_UP_TO_DATE || !at->dev->exposed_uuid)
 			return;
 	} else if (pd->old.disk != DRBD_D_UNKNOWN ||

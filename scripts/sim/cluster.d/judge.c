@@ -634,7 +634,7 @@ static bool is_spare(const struct node *n, int vol)
 		for_each_io(w)
 			ok = ok && (w->vol != vol || !must_survive(w) || has(m, w));
 		if (ok)
-			return !diverged[vol];
+			return !diverged[vol] || world.recovery;
 	}
 	return false;
 }
@@ -734,6 +734,22 @@ void judge_both_sides_kept(void)
 	}
 }
 
+/* Within each side of a split brain, the disks are equal. Resolving it would cover that up. */
+void judge_each_side_equal(void)
+{
+	judge_observe();
+	for_each_member(n)
+		for_each_volume(v)
+			for_each_id(id, good(n, v) && !world.ruined ? good_disks_of(n, v) & ~ID(n) : 0) {
+				u64 sectors = get_capacity(sim_minor_disk(minor_of(n->life, v)));
+				u64 at = disk_first_difference(n->vol[v].data, world.node[id]->vol[v].data, 0, sectors);
+
+				if (at < sectors)
+					failure("UpToDate disks differ", "on one side of a split brain, sector %llu of volume %d on n%d and n%d",
+						at, v, n->id, id);
+			}
+}
+
 /* "Recovery": with protocols A and B, a crashed Primary and its successor @n, which has had no request, only connect after a demotion. */
 static bool refuses_crashed_primary(const struct node *n)
 {
@@ -818,6 +834,36 @@ void judge_force(struct node *n)
 	for_each_volume(v)
 		if (n->view.vol[v].disk != DRBD_D_UP_TO_DATE)
 			n->vol[v].behind = n->vol[v].catching_up = n->vol[v].needs_resync = false;
+}
+
+static const char forced_away[] = "a disk without it was promoted by force";
+
+/* "primary --force" has succeeded on @n. It gives up what the data of @n lacks, and a split brain may follow. All else holds again. */
+void judge_recover(struct node *n)
+{
+	judge_observe();
+	/* On a node that is Primary already, the command does nothing. */
+	for_each_volume(v)
+		if (!good_disks_of(n, v))
+			return;
+	for_each_io(w) {
+		u32 disks = good(n, w->vol) ? ID(n) : good_disks_of(n, w->vol);
+
+		free(w->seen);
+		w->seen = NULL;
+		for_each_id(id, disks)
+			if (must_survive(w) && !has(world.node[id], w))
+				excuse(w, forced_away);
+	}
+	for_each_volume(v) {
+		diverged[v] = true;
+		for_each_member(m)
+			m->vol[v].needs_resync &= m->view.vol[v].disk <= DRBD_D_INCONSISTENT;
+		for_each_id(id, good_disks_of(n, v))
+			world.node[id]->vol[v].behind = world.node[id]->vol[v].catching_up = false;
+	}
+	unguarded = world.ruined;
+	world.ruined = NULL;
 }
 
 /* ---- requests ---- */
@@ -1005,7 +1051,8 @@ static const struct io *missed_before(const struct io *w)
 	for_each_io(old) {
 		u32 lacking = 0;
 
-		if (old->vol != w->vol || old->life == w->life || !must_survive(old) || old->dropped || !precedes(old, w))
+		if (old->vol != w->vol || old->life == w->life || (!must_survive(old) && old->excuse != forced_away) || old->dropped ||
+		    !precedes(old, w))
 			continue;
 		for_each_id(id, disks)
 			lacking |= has(world.node[id], old) ? 0 : 1U << id;
@@ -1019,7 +1066,14 @@ static const struct io *missed_before(const struct io *w)
 /* "Divergence is detected": it is not enough that the disks end up with the writes of both sides. A file system would be corrupt. */
 static void check_not_merged(const struct io *w)
 {
-	if (w->missed && must_survive(w) && must_survive(w->missed) && !world.ruined)
+	bool back = false;
+
+	if (!w->missed || !must_survive(w) || world.ruined)
+		return;
+	for_each_member(n)
+		back |= !n->diskless && w->missed->excuse == forced_away && has(n, w->missed) &&
+			disk_stamp(n->vol[w->vol].data, w->missed->sector, false) == w->missed->id;
+	if (back || must_survive(w->missed))
 		failure("diverged data was merged", "%s was made without %s, and neither side was given up", io_text(w), io_text(w->missed));
 }
 
@@ -1083,7 +1137,8 @@ static void check_not_replaced(const struct io *io)
 	const struct node *n = io->life->node;
 	u32 disks = good(n, io->vol) ? ID(n) : good_disks_of(n, io->vol);
 
-	if (io->read_only || io->tenure != io->life->tenure)
+	/* See "Peers that run DRBD 8.4". */
+	if (io->read_only || io->tenure != io->life->tenure || world.max_protocol <= DRBD_PROTO_84_MAX)
 		return;
 	for_each_io(w) {
 		if (!w->exclusive || w->kind != IO_WRITE || w->vol != io->vol || w->life == io->life || w->start < io->life->tenure_start)

@@ -189,6 +189,7 @@ static void do_allow(struct step *s)
 	world.overlap |= flag(s, "overlap");
 	world.reckless |= flag(s, "reckless");
 	world.may_force |= flag(s, "force");
+	world.recovery |= flag(s, "recovery");
 	world.blind_fencing |= flag(s, "blind");
 }
 
@@ -349,8 +350,11 @@ static void do_primary(struct life *life, struct step *s)
 {
 	if (flag(s, "force"))
 		judge_ruin("primary --force");
-	if (succeeded(ADMIN(life, NONE, NONE, primary, flag(s, "force"))))
-		app_read_back(life, 8);
+	if (!succeeded(ADMIN(life, NONE, NONE, primary, flag(s, "force"))))
+		return;
+	if (flag(s, "force") && world.recovery && !life->dead)
+		judge_recover(life->node);
+	app_read_back(life, 8);
 }
 
 static void demote(struct life *life, bool force)
@@ -929,6 +933,7 @@ static const struct verb verbs[] = {
 	{ "world", "w#", "{net,disk,helper}-latency in us (the mean; a delay is up to 20 times that), helper-minimum in us (added to it), attach-delay in us (after the first promotion, every second up connects first, and attaches at most that much later), net-buffer in KiB, net-buffer-bytes, spare-slots, protocol version, workers of a workqueue", do_world, .setup = true },
 	{ "allow", "w", "torn blocks; lossy: a failed flush drops the cache; overlap of requests; reckless: the last good disk may fail; "
 	  "blind: fence-peer does not check that its node has good data; "
+	  "recovery: the judge starts over after primary --force, instead of giving up; "
 	  "force: the operator at the end follows \"All disks Outdated\"", do_allow, .setup = true },
 	{ "start", " [day0] [sync] [invalidate]",
 	  "create, connect, and skip the initial sync, or only begin it; invalidate: as with 8.4", do_start },
@@ -1427,6 +1432,10 @@ static void finish(void)
 		fine = come_to_rest(true, "the faults have ended; the Primary stays");
 	fine = fine && come_to_rest(false, "the faults have ended; all are Secondary");
 	if (world.split_brain) {
+		if (world.recovery) {
+			sim_sleep(20 * SEC);
+			judge_each_side_equal();
+		}
 		if (!discarded)
 			judge_both_sides_kept();
 		fine = resolve_split_brain();

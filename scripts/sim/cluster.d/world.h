@@ -185,7 +185,7 @@ struct world {
 	struct drbd_peer_device_conf peer_conf;
 	u64 net_latency, net_buffer, disk_latency, helper_latency, helper_minimum, attach_delay;
 	u64 max_protocol;		/* each node takes its peers for no newer than this */
-	bool day0, torn, lossy, overlap, reckless, may_force, blind_fencing, partial_mesh;
+	bool day0, torn, lossy, overlap, reckless, may_force, recovery, blind_fencing, partial_mesh;
 	int hostile;			/* how dense the mutations are, up to 1000 */
 	int nomem;			/* allocations of 100 that fail */
 	u64 nomem_until;
@@ -362,6 +362,8 @@ void judge_replace(struct node *n);
 void judge_discard(u32 winners);
 void judge_both_sides_kept(void);
 void judge_ruin(const char *why);
+void judge_recover(struct node *n);
+void judge_each_side_equal(void);
 bool judge_set_aside(struct node *n, int vol);
 void judge_state_change(struct node *n, const struct drbd_state_vector *s);
 void judge_detach_ended(struct node *n, int vol);
