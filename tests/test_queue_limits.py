@@ -254,3 +254,19 @@ def test_own_larger_blocks_while_open(cluster):
     node.sh("echo data > /mnt/file && sync /mnt/file && umount /mnt")
     resource.secondary(node)
     finish(lab, resource)
+
+
+def test_discard_limit_below_the_granularity(cluster):
+    """The block layer does not split a discard if the limit from sysfs is less than one granule. It must complete all the same."""
+    lab, resource = bring_up(cluster, LOOP, lambda node: node.sh(f"losetup {LOOP} /dev/vda"))
+    node = lab[0]
+    node.sh("echo 512 > /sys/block/drbd0/queue/discard_max_bytes")
+    node.sh(f"drbdadm detach r0 && cp /dev/vda /run/copy && losetup -d {LOOP}")
+    node.wait_until(f"losetup {LOOP} /run/copy")
+    node.sh("drbdadm attach r0")
+    in_sync(lab, resource)
+    assert limit(node, "discard_max_bytes") == 512 < limit(node, "discard_granularity")
+    resource.primary(node)
+    node.sh(f"blkdiscard -f -l 1M {resource.device}")
+    resource.secondary(node)
+    finish(lab, resource)

@@ -974,7 +974,8 @@ static bool drbd_bio_exceeds_limits(struct bio *bio)
 
 	switch (bio_op(bio)) {
 	case REQ_OP_DISCARD:
-		return bio_sectors(bio) > lim->max_discard_sectors;
+		/* A limit from sysfs can be too low to split by. */
+		return bio_sectors(bio) > lim->max_hw_discard_sectors;
 	case REQ_OP_WRITE_ZEROES:
 		return bio_sectors(bio) > lim->max_write_zeroes_sectors;
 	default:
@@ -1342,6 +1343,11 @@ static bool drbd_plug_write(struct drbd_device *dev, struct bio_list *bios)
 	if (!plug->queue) {
 		plug->queue = &dev->disk->queue->q_usage_counter;
 		percpu_ref_get(plug->queue);
+		/*
+		 * Run last. We may wait for I/O that the callback of a lower
+		 * driver holds, and sleeping in a callback flushes no others.
+		 */
+		list_move_tail(&cb->list, &current->plug->cb_list);
 	}
 	/* Round small bios up, so that BATCH_BIOS of them fill the plug. */
 	plug->bytes += clamp(bio_list_peek(bios)->bi_iter.bi_size,
