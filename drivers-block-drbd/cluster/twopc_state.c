@@ -331,7 +331,7 @@ void drbd_confirm_consistent_disks(struct drbd_resource *res)
 				     st->s.dev[d].exposed_uuid))
 			continue;
 		/* With fencing, an absent node may have gone on without us. */
-		if (!st->s.dev[d].proven &&
+		if (!st->s.dev[d].was_up_to_date &&
 		    !drbd_state_may_be_up_to_date(&st->s, d))
 			continue;
 		/* A diskless peer has seen later writes of a lost Primary. */

@@ -1025,15 +1025,22 @@ u64 drbd_uuid_unreached_peers(const struct drbd_uuid_env *env, int primary)
 		return 0;
 	for (n = 0; n < DRBD_NODES; n++) {
 		const struct drbd_peer_uuids *view = env->peer[n].uuids;
-		bool stable;
+		bool stable, same;
 
-		if (!view || !(told->node_mask & drbd_node_mask(n)))
+		if (!view)
 			continue;
 		stable = view->flags & DRBD_UUID_FLAG_STABLE;
+		same = drbd_uuid_equal(view->current_uuid, told->current_uuid);
+		/* UUIDs in reply to an attach do not list the weak nodes. */
+		if (!told->node_mask && stable && !same &&
+		    env->peer[n].role == DRBD_ROLE_SECONDARY &&
+		    drbd_peer_has_uuid(view, told->current_uuid))
+			mask |= drbd_node_mask(n);
+		if (!(told->node_mask & drbd_node_mask(n)))
+			continue;
 		if (!stable && view->node_mask & drbd_node_mask(primary))
 			continue;
-		if (!drbd_uuid_equal(view->current_uuid, told->current_uuid) ||
-		    (stable && env->peer[n].role == DRBD_ROLE_SECONDARY))
+		if (!same || (stable && env->peer[n].role == DRBD_ROLE_SECONDARY))
 			mask |= drbd_node_mask(n);
 	}
 	return mask;

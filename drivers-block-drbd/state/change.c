@@ -652,20 +652,12 @@ static void drbd_state_change_queue_work(struct drbd_change *chg)
 	kthread_queue_work(st->worker, &after->work);
 }
 
-/* Like drbd_change_end(), after drbd_change_check() has returned @rv. */
-enum drbd_rv drbd_change_commit(struct drbd_change *chg, enum drbd_rv rv)
-	__releases(&chg->st->lock)
+/* Update what the rules need to know about earlier states. */
+static void drbd_change_update_history(struct drbd_states *st)
 {
-	struct drbd_states *st = chg->st;
 	bool fencing = false;
 	unsigned int i;
 
-	if (rv < DRBD_SS_SUCCESS && chg->verbose)
-		drbd_log_change_failed(chg, rv, DRBD_NO_NODE);
-	if (rv != DRBD_SS_SUCCESS) {
-		drbd_change_cancel(chg);
-		return rv;
-	}
 	for (i = 0; i < st->s.nconn; i++) {
 		struct drbd_state_conn *conn = &st->s.conn[i];
 		enum drbd_node_role role = conn->new.peer_role;
@@ -689,11 +681,27 @@ enum drbd_rv drbd_change_commit(struct drbd_change *chg, enum drbd_rv rv)
 		if (drbd_state_escapes_fencing(&st->s, i))
 			dev->outdate_missed = true;
 		if (disk == DRBD_D_UP_TO_DATE || disk == DRBD_D_DISKLESS)
-			dev->proven = disk == DRBD_D_UP_TO_DATE;
+			dev->was_up_to_date = disk == DRBD_D_UP_TO_DATE;
 		/* Others may go on without it, unless it only reconciles. */
 		if (disk <= DRBD_D_OUTDATED && !drbd_state_hold_active(&st->s))
-			dev->proven = false;
+			dev->was_up_to_date = false;
 	}
+}
+
+/* Like drbd_change_end(), after drbd_change_check() has returned @rv. */
+enum drbd_rv drbd_change_commit(struct drbd_change *chg, enum drbd_rv rv)
+	__releases(&chg->st->lock)
+{
+	struct drbd_states *st = chg->st;
+	unsigned int i;
+
+	if (rv < DRBD_SS_SUCCESS && chg->verbose)
+		drbd_log_change_failed(chg, rv, DRBD_NO_NODE);
+	if (rv != DRBD_SS_SUCCESS) {
+		drbd_change_cancel(chg);
+		return rv;
+	}
+	drbd_change_update_history(st);
 	st->now.n = 0;
 	drbd_state_immediate_effects(&st->s, chg->flags, &st->now);
 	drbd_state_change_queue_work(chg);

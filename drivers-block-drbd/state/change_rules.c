@@ -580,7 +580,7 @@ static bool joins_good_peer(const struct rule_ctx *at)
 	return pd->old.repl < DRBD_R_ESTABLISHED &&
 	       pd->new.repl == DRBD_R_ESTABLISHED &&
 	       (at->conn->new.peer_role == DRBD_ROLE_PRIMARY ||
-		(pd->stable && !at->dev->proven &&
+		(pd->stable && !at->dev->was_up_to_date &&
 		 !drbd_state_hold_active(at->s) &&
 		 !drbd_state_peer_is_primary(at->s))) &&
 	       pd->new.disk == DRBD_D_UP_TO_DATE &&

@@ -196,7 +196,7 @@ struct drbd_state_dev {
 	u32 md_flags;		/* DRBD_MDF_* of the metadata */
 	/* per-peer metadata flags (DRBD_MDF_PEER_* etc.), by node id */
 	u32 slot_flags[DRBD_NODES];
-	bool proven;		/* was UpToDate since attached or outdated */
+	bool was_up_to_date;	/* since it was attached or outdated */
 	bool md_v08;		/* the metadata is in the format of DRBD 8.4 */
 	/* the node may keep the quorum it had before a reboot */
 	bool restore_quorum;
