@@ -229,7 +229,8 @@ AGENT = ("PATH=/tmp/bin:$PATH OCF_FUNCTIONS_DIR=/tmp/bin OCF_RESKEY_drbd_resourc
 def test_84_pacemaker(cluster):
     """With two volumes, the resource agent gives the same results and scores; crm-fence-peer.sh places and removes
     its constraint."""
-    handlers = {event: f'"PATH=/tmp/bin:$PATH /usr/lib/drbd/crm-{what}-peer.sh"'
+    # Given UP_TO_DATE_NODES, crm-fence-peer.9.sh would insist on the node ids that only drbdadm 9 exports.
+    handlers = {event: f'"test -z $UP_TO_DATE_NODES && PATH=/tmp/bin:$PATH /usr/lib/drbd/crm-{what}-peer.sh"'
                 for event, what in (("fence-peer", "fence"), ("after-resync-target", "unfence"))}
     lab, resource = pair(cluster, OLD, running=2, disk={**FAST, "fencing": "resource-only"}, handlers=handlers)
     resource.volumes.append((1, "/dev/vdb", "internal"))

@@ -500,7 +500,8 @@ def test_84_peer_by_drbd2(cluster):
     pair.primary(peer)
     pair.scribble(peer)
     pair.secondary(peer)
-    node.sh("drbdadm apply-al r0")
+    node.write_file("/tmp/helper", '#!/bin/sh\necho "$*" >>/tmp/calls\n')
+    node.sh("drbdadm apply-al r0 && chmod +x /tmp/helper && printf /tmp/helper >/sys/module/drbd/parameters/usermode_helper")
     one, to = Ynl(node, {}), {"peer-node-id": 0}
     one.do("resource-new", resource_opts={"node-id": 2 ** 32 - 1, "drbd8-compat-mode": 1})
     one.do("device-new", {"minor": 0, "volume": 0})
@@ -510,6 +511,8 @@ def test_84_peer_by_drbd2(cluster):
     one.do("path-new", {**to, "my-address": address(lab.address(0), 7000), "peer-address": address(lab.address(1), 7000)})
     one.do("connection-connect", to)
     pair.identical()
+    # drbdadm 9 fails on minor-0 if the configuration has volume sections, and that would veto the resync.
+    assert "before-resync-target ynl" in node.sh("cat /tmp/calls").splitlines()
     one.do("resource-primary")
     pair.scribble(node, seek=100)
     one.do("resource-secondary")

@@ -1,8 +1,16 @@
 """What opening and closing a device mean to its peers."""
 
+import textwrap
+
 from conftest import DISKS
 from test_control_plane import bring_up, finish, skip_initial_sync
 from test_data_plane import FAST, assert_identical
+
+
+def python(node, program, timeout=120):
+    """Run a program on a node; returns its output."""
+    node.write_file("/tmp/program.py", textwrap.dedent(program))
+    return node.sh("/usr/bin/python3 /tmp/program.py", timeout)
 
 
 def test_failed_writer_leaves_reader(cluster):
@@ -62,4 +70,48 @@ def test_allow_oos(cluster):
     resource.primary(lab[0])
     lab[1].sh(read)
     assert lab[1].run(f"dd if=/dev/zero of={resource.device} count=1").rc
+    finish(lab, resource)
+
+
+def test_down_closes_the_backing_device(cluster):
+    """That is another DRBD device here, and its peer is far away: the demotion makes the last close slow."""
+    lab, resource = bring_up(cluster, nodes=2, options={"auto-promote": "yes"}, net={"ping-timeout": "300"}, disk=FAST)
+    skip_initial_sync(lab, resource)
+    lab[0].sh(f"drbdmeta --force 1 v09 {resource.device} internal create-md 1 && drbdsetup new-resource top 0 && "
+              f"drbdsetup new-minor top 1 0 && drbdsetup attach 1 {resource.device} {resource.device} internal")
+    lab.shape(0, 1, delay_ms=500)
+    role = lab[0].sh("drbdsetup down top && drbdsetup role r0")
+    lab.shape(0, 1)
+    assert role.strip() == "Secondary"
+    finish(lab, resource)
+
+
+def test_exit_does_not_abort_auto_demote(cluster):
+    """One thread is in close(), and waits for the peer, when another one ends the process."""
+    lab, resource = bring_up(cluster, nodes=2, options={"auto-promote": "yes"}, net={"ping-timeout": "300"}, disk=FAST)
+    skip_initial_sync(lab, resource)
+    lab.shape(0, 1, delay_ms=500)
+    python(lab[0], """
+        import os, threading
+        closer = threading.Thread(target=os.close, args=[os.open("/dev/drbd0", os.O_RDWR)])
+        closer.start()
+        closer.join(0.3)
+        os._exit(0)""")
+    lab.shape(0, 1)
+    assert lab[0].sh("drbdsetup role r0").strip() == "Secondary"
+    finish(lab, resource)
+
+
+def test_signal_does_not_fail_an_open(cluster):
+    """The open waits for data. The signal handler provides it, and the open is repeated."""
+    lab, resource = bring_up(cluster, nodes=2, options={"auto-promote": "yes", "auto-promote-timeout": "600"}, disk=FAST)
+    skip_initial_sync(lab, resource)
+    lab[0].sh("drbdadm detach r0")
+    lab[1].sh("drbdadm disconnect r0")
+    lab[0].wait_until("drbdadm cstate r0 | grep Connecting")
+    python(lab[0], """
+        import os, signal
+        signal.signal(signal.SIGHUP, lambda *_: os.system("drbdadm attach r0"))
+        os.system(f"(sleep 1; kill -HUP {os.getpid()}) &")
+        os.open("/dev/drbd0", os.O_RDONLY)""")
     finish(lab, resource)

@@ -268,5 +268,40 @@ def test_discard_limit_below_the_granularity(cluster):
     assert limit(node, "discard_max_bytes") == 512 < limit(node, "discard_granularity")
     resource.primary(node)
     node.sh(f"blkdiscard -f -l 1M {resource.device}")
+    # Also one that is too large for the activity log.
+    node.sh(f"drbdadm disconnect r0 && truncate -s 200M /run/copy && losetup -c {LOOP}")
+    node.sh("drbdsetup resize 0 --assume-peer-has-space")
+    assert int(node.sh(f"blockdev --getsize64 {resource.device}")) > limit(node, "discard_max_hw_bytes")
+    node.sh(f"blkdiscard -f {resource.device}", 60)
+    resource.secondary(node)
+    finish(lab, resource)
+
+
+def test_attach_keeps_the_buffer_alignment(cluster):
+    """A buffer that a device on top asks for is still good after an attach."""
+    lab, resource = bring_up(cluster, LOWER, lambda node: node.sh(
+        "set -e; modprobe dm-log-writes; modprobe null_blk nr_devices=2 gb=1 bs=4096; "
+        "echo 0 16384 log-writes /dev/nullb0 /dev/nullb1 | dmsetup create lower"))
+    node = lab[0]
+    node.sh("drbdadm detach r0")
+    resource.primary(node)
+    upper = node.dm_create("upper", resource.device)
+    read = (f"fio --name=r --filename={upper} --direct=1 --rw=read --size=4k "
+            f"--iomem_align={limit(node, 'dma_alignment', 'dm-1') + 1}")
+    node.sh(f"{read} && drbdadm attach r0")
+    in_sync(lab, resource)
+    node.sh(f"{read} && dmsetup remove upper")
+    finish(lab, resource)
+    lab.all("dmsetup remove lower")
+
+
+def test_discard_alignment_below_the_block_size(cluster):
+    """Our disk starts at an odd sector, and that of the peer has blocks of 4 KiB."""
+    lab, resource = bring_up(cluster, LOWER, lambda node: node.sh(
+        f"set -e; truncate -s 9M /run/disk; losetup -b {4096 if node.number else 512} {LOOP} /run/disk; "
+        f"echo 0 16384 linear {LOOP} {0 if node.number else 63} | dmsetup create lower"))
+    node = lab[0]
+    resource.primary(node)
+    node.sh("echo 1048576 > /sys/block/drbd0/queue/discard_max_bytes && blkdiscard -f -l 4M /dev/drbd0")
     resource.secondary(node)
     finish(lab, resource)

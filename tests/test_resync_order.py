@@ -347,3 +347,53 @@ def test_thin_target_stays_empty(cluster):
     # That of the metadata; one more if the source has cancelled some, but not all of the first requests.
     assert mapped[0] == 1 and mapped[1] <= 2, mapped
     finish(lab, resource)
+
+
+def test_thin_chunks_are_no_power_of_two(cluster):
+    """dm-thin ignores a discard for a part of a chunk, so the driver must not split one."""
+    lab = cluster(2, engine="9", disks=DISKS)
+    lab.all("blkdiscard -f -z /dev/vdb && echo 0 23040 thin-pool /dev/vdb /dev/vda 384 0 | dmsetup create pool && "
+            "dmsetup message pool 0 'create_thin 0' && echo 0 15360 thin /dev/mapper/pool 0 | dmsetup create thin")
+    for node, size in zip(lab, ("384K", "6M")):
+        node.sh(f"dd if=/dev/urandom of=/dev/mapper/thin bs={size} count=1 oflag=direct")
+    resource = start(lab, ((0, "/dev/mapper/thin"),), disk={**FAST, "rs-discard-granularity": "196608"})
+    resource.primary(lab[0], force=True)
+    in_sync(lab, resource)
+    assert_identical(resource)
+    finish(lab, resource)
+    lab.all("dmsetup remove thin pool")
+
+
+def test_thin_resync_zeroes_what_is_not_discarded(cluster):
+    """The target advertises discards, but refuses them, as RAID5 does. Here, its table is replaced while they are queued."""
+    lab = cluster(2, engine="9", disks=DISKS)
+    lab.all("truncate -s 8M /run/disk && losetup /dev/loop0 /run/disk && echo 0 16384 linear /dev/loop0 0 | dmsetup create lower")
+    source, target = lab
+    target.sh("mkdir /run/ram && mount -t ramfs none /run/ram && head -c 8M /dev/urandom >/run/ram/disk && "
+              "losetup /dev/loop1 /run/ram/disk && echo 0 16384 linear /dev/loop1 0 | dmsetup load lower")
+    resource = start(lab, ((0, "/dev/mapper/lower", "/dev/vdb"),),
+                     disk={**FAST, "rs-discard-granularity": "65536", "disk-flushes": "no"})
+    target.sh("dmsetup suspend --nolockfs lower")
+    resource.primary(source, force=True)
+    target.wait_until("grep -qs drbd_issue_discard /proc/[0-9]*/stack", 60)
+    target.sh("dmsetup resume lower")
+    in_sync(lab, resource)
+    assert_identical(resource)
+    finish(lab, resource)
+    target.sh("umount -l /run/ram && rmdir /run/ram")
+
+
+def test_discard_frees_a_full_thin_pool(cluster):
+    """There is no room to zero the partial chunk at its start. The whole chunks behind that are freed all the same."""
+    lab = cluster(2, engine="9", disks=DISKS)
+    lab.all("blkdiscard -f -z /dev/vdb && echo 0 8192 thin-pool /dev/vdb /dev/vda 2048 0 1 error_if_no_space | dmsetup create pool && "
+            "dmsetup message pool 0 'create_thin 0' && echo 0 16384 thin /dev/mapper/pool 0 | dmsetup create thin")
+    resource = start(lab, ((0, "/dev/mapper/thin"),), disk=FAST)
+    skip_initial_sync(lab, resource)
+    resource.primary(lab[0])
+    lab[0].sh("dd if=/dev/urandom of=/dev/drbd0 bs=1M seek=1 count=3 oflag=direct && dmsetup status pool | grep ' 4/4 '")
+    # Only the chunk of the metadata is left.
+    lab[0].run("blkdiscard -f -o 512K -l 3584K /dev/drbd0")
+    assert [int(text.split()[3]) for text in lab.all("dmsetup status thin")] == [2048] * 2
+    finish(lab, resource)
+    lab.all("dmsetup remove thin pool")

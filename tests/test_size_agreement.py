@@ -2,7 +2,7 @@
 
 import pytest
 from conftest import DISKS
-from test_control_plane import NET, disks, established, finish, long, view, wait_view
+from test_control_plane import NET, disks, established, finish, long, skip_initial_sync, view, wait_view
 from test_data_plane import FAST, in_sync
 from test_resize import DISK, lower, size
 
@@ -172,4 +172,29 @@ def test_attach_of_a_larger_disk(cluster):
         settled(lab, resource, diskful, SMALL)
     lab[0].sh(f"drbdadm resize {resource.name}")
     settled(lab, resource, diskful, LARGE)
+    finish(lab, resource)
+
+
+@pytest.mark.parametrize("meta", ["/dev/vdb", "internal"])
+def test_removed_disk_allows_no_growth(cluster, meta):
+    """The smaller disk is unplugged while idle, which makes its capacity 0. It must still fit when it is back."""
+    lab = cluster(2, engine="9", disks=DISKS, capture=False)
+    for node, mib in zip(lab, (8, 4)):
+        node.sh(f"truncate -s {mib}M /tmp/disk && losetup /dev/loop0 /tmp/disk")
+    resource = Resource(lab, volumes=((0, "/dev/loop0", meta),),
+                        options={"options": {"auto-promote": "no"}, "net": NET, "disk": FAST})
+    resource.install()
+    resource.create_md()
+    resource.up()
+    established(resource, resource.members)
+    skip_initial_sync(lab, resource)
+    isolate(resource, lab[1])
+    lab[1].sh("sleep 1; cp /tmp/disk /tmp/saved && truncate -s 0 /tmp/disk && losetup -c /dev/loop0")
+    lab.all("drbdadm connect r0")
+    lab[0].wait_until("drbdadm cstate r0 | grep -x Connected || [ $(cat /sys/block/drbd0/size) -gt 8192 ]")
+    assert size(lab[0]) == 4
+    resource.down([lab[1]])
+    lab[1].sh("cat /tmp/saved > /tmp/disk && losetup -c /dev/loop0")
+    lab.all("drbdadm adjust r0")
+    in_sync(lab, resource)
     finish(lab, resource)

@@ -55,6 +55,38 @@ static int drbd_attach_alloc_bitmap(struct drbd_device *dev, u64 sectors,
 	return err;
 }
 
+/*
+ * When drbdmeta 9.22 moves internal metadata after an offline grow, the bitmap
+ * ends up at the end of its larger area instead of the start. Other tools and
+ * apply-al use the start, so combine the bits from both positions.
+ */
+static int drbd_attach_merge_moved_bits(const struct drbd_sb *sb,
+					struct drbd_backing *backing,
+					struct drbd_bitmap *bm)
+{
+	u64 offset = drbd_sb_bitmap_growth(sb);
+	unsigned int page, i;
+	const __le32 *words;
+	int err;
+
+	if (!offset)
+		return 0;
+	guard(mutex)(&backing->io);
+	for (page = 0; page < bm->layout.pages &&
+	     offset < backing->area.bitmap_sectors; page++) {
+		err = drbd_md_read(backing, backing->area.bitmap + offset);
+		if (err)
+			return err;
+		words = backing->block;
+		for (i = 0; i < DRBD_BM_PAGE_WORDS; i++)
+			bm->buffer.pages[page][i] |= words[i];
+		__set_bit(page, bm->buffer.dirty);
+		offset += DRBD_MD_BLOCK_SECT;
+		cond_resched();
+	}
+	return 0;
+}
+
 static noinline_for_stack int
 drbd_attach_load_bitmap(struct drbd_device *dev, struct drbd_backing *backing,
 			u64 sectors)
@@ -66,7 +98,8 @@ drbd_attach_load_bitmap(struct drbd_device *dev, struct drbd_backing *backing,
 	err = drbd_attach_alloc_bitmap(dev, sectors, &bm, &walk);
 	if (err)
 		return err;
-	err = drbd_bm_load(backing, &bm);
+	err = drbd_bm_load(backing, &bm) ?:
+	      drbd_attach_merge_moved_bits(&dev->sb, backing, &bm);
 	if (err) {
 		drbd_bitmap_free(&bm.buffer, 0, bm.layout.pages);
 		return err;
@@ -141,6 +174,14 @@ static int drbd_attach_check_block_size(struct drbd_attach_ctx *a)
 {
 	unsigned int own = queue_logical_block_size(a->dev->disk->queue);
 
+	/* Peers reject larger blocks, and a resync may write only 4 KiB. */
+	if (a->block_size > DRBD_BM_BLOCK_MIN) {
+		drbd_cmd_text(a->cmd,
+			      "%s has a logical block size of %u, but at most %u is supported",
+			      a->conf.backing_dev, a->block_size,
+			      DRBD_BM_BLOCK_MIN);
+		return DRBD_ERR_INVALID_REQUEST;
+	}
 	if (!READ_ONCE(a->dev->block_size_fixed) || a->block_size <= own)
 		return DRBD_NO_ERROR;
 	drbd_cmd_text(a->cmd,
@@ -176,6 +217,11 @@ static int drbd_attach_open_backing(struct drbd_attach_ctx *a)
 			      "bd_link_disk_holder(\"%s\") failed with %d",
 			      a->conf.backing_dev, err);
 		return DRBD_ERR_OPEN_DISK;
+	}
+	if (bdev_is_zoned(drbd_data_bdev(a->backing)) ||
+	    bdev_is_zoned(drbd_meta_bdev(a->backing))) {
+		drbd_cmd_text(a->cmd, "zoned devices are not supported");
+		return DRBD_ERR_INVALID_REQUEST;
 	}
 	a->block_size = bdev_logical_block_size(drbd_data_bdev(a->backing));
 	return drbd_attach_check_block_size(a);
@@ -317,7 +363,8 @@ static void drbd_attach_load_uuids(struct drbd_device *dev)
 			pd->discard_uuid = sb->current_uuid;
 		ids->slots[i] = (struct drbd_uuid_slot) {
 			.uuid = sb->peers[i].bitmap_uuid,
-			.dagtag = sb->peers[i].bitmap_dagtag,
+			.dagtag = i == sb->node_id ? 0 :
+				  sb->peers[i].bitmap_dagtag,
 			.flags = sb->peers[i].flags,
 			.bitmap_index = sb->peers[i].bitmap_index,
 		};
@@ -371,10 +418,12 @@ static void drbd_attach_install_backing(struct drbd_attach_ctx *a)
 	struct drbd_device *dev = a->dev;
 	struct drbd_states *st = &dev->res->st;
 	struct drbd_state_dev *sd;
+	bool had_disk;
 	int d, i;
 
 	reinit_completion(&dev->local_idle);
 	spin_lock_irq(&st->lock);
+	had_disk = dev->uuids.current_uuid;
 	dev->backing = a->backing;
 	dev->backing->interruptible = false;
 	dev->attaching = NULL;
@@ -411,17 +460,15 @@ static void drbd_attach_install_backing(struct drbd_attach_ctx *a)
 	 * The flag says that the node has crashed, so that a peer that stayed
 	 * up becomes the source of the resync. But it is also left on a disk
 	 * that a running Primary has lost. So ignore it if this device has had
-	 * data since it was created (exposed).
+	 * a disk since it was created.
 	 *
-	 * del-minor and new-minor reset that. So also ignore it on a Primary
-	 * that waits for data, or for a new UUID, as each device does that is
-	 * added to a Primary. That node is about to use this disk, and must not
-	 * be made a sync target for a crash. If there really was one, the
-	 * blocks are marked all the same, and are resynced from here.
+	 * del-minor and new-minor reset that. So also ignore it on a Primary,
+	 * which is about to use this disk, and must not be made a sync target
+	 * for a crash. If there really was one, the blocks are marked all the
+	 * same, and are resynced from here.
 	 */
-	if (dev->sb.flags & DRBD_MDF_CRASHED_PRIMARY &&
-	    !(st->s.old.role == DRBD_ROLE_PRIMARY && st->s.old.susp_nod) &&
-	    !dev->uuids.exposed && !sd->old.want_new_uuid) {
+	if (dev->sb.flags & DRBD_MDF_CRASHED_PRIMARY && !had_disk &&
+	    st->s.old.role != DRBD_ROLE_PRIMARY) {
 		sd->old.crashed_primary = true;
 		dev->crash_owed = ~0ULL;
 		/*
@@ -591,6 +638,7 @@ static void drbd_attach_follow_shrink(struct drbd_attach_ctx *a)
 static int drbd_attach_setup_disk(struct drbd_attach_ctx *a)
 {
 	struct drbd_device *dev = a->dev;
+	u32 vacated = drbd_sb_vacated_slots(&dev->sb);
 	u64 size;
 	int err;
 
@@ -610,6 +658,8 @@ static int drbd_attach_setup_disk(struct drbd_attach_ctx *a)
 	/* With "bitmap no", dev->bm stays empty and ignores all changes. */
 	err = a->conf.bitmap ? drbd_attach_load_bitmap(dev, a->backing,
 						       size) : 0;
+	if (!err)
+		drbd_bm_slots_set(dev, vacated, DRBD_BM_ALL_BITS);
 	err = err ?: drbd_attach_mark_new_blocks(a, size);
 	if (err) {
 		drbd_drop_bitmap(dev);

@@ -10,6 +10,7 @@
 #include <linux/blkdev.h>
 #include <linux/module.h>
 #include <linux/sched/signal.h>
+#include <linux/signal.h>
 
 #include "../io/io.h"
 #include "../meta/meta.h"
@@ -192,7 +193,9 @@ static int drbd_try_open(struct drbd_device *dev, struct drbd_open_state *open)
 			left = wait_event_interruptible_timeout(res->cluster.wait,
 								!drbd_twopc_in_progress(res),
 								drbd_open_timeout(res));
-			if (left <= 0)
+			if (left < 0)
+				return left;
+			if (!left)
 				open->expired = true;
 			break;
 		case DRBD_OPEN_PROMOTE:
@@ -200,7 +203,8 @@ static int drbd_try_open(struct drbd_device *dev, struct drbd_open_state *open)
 			open->promoted = true;
 			break;
 		case DRBD_OPEN_PING:
-			drbd_ping_peers(res);
+			if (!drbd_ping_peers(res))
+				return -ERESTARTSYS;
 			open->pinged = true;
 			break;
 		case DRBD_OPEN_WAIT_CHANGE:
@@ -209,11 +213,35 @@ static int drbd_try_open(struct drbd_device *dev, struct drbd_open_state *open)
 								changes, timeout);
 			/* A flapping connection must not restart the wait. */
 			timeout = left;
-			if (left <= 0)
+			if (left < 0)
+				return left;
+			if (!left)
 				open->expired = true;
 			break;
 		}
 	}
+}
+
+/*
+ * A restarted open starts its vote and its timeouts over, so with a periodic
+ * signal it would never end. Only react to requests to stop or to terminate.
+ */
+static int drbd_try_open_masked(struct drbd_device *dev,
+				struct drbd_open_state *open)
+{
+	sigset_t mask, old;
+	int err;
+
+	siginitsetinv(&mask, sigmask(SIGKILL) | sigmask(SIGTERM) |
+		      sigmask(SIGINT) | sigmask(SIGQUIT) | sigmask(SIGHUP) |
+		      sigmask(SIGSTOP) | sigmask(SIGTSTP));
+	sigprocmask(SIG_BLOCK, &mask, &old);
+	err = drbd_try_open(dev, open);
+	sigprocmask(SIG_SETMASK, &old, NULL);
+	/* sigprocmask() clears this if another thread has taken the signal. */
+	if (err == -ERESTARTSYS)
+		set_thread_flag(TIF_SIGPENDING);
+	return err;
 }
 
 static int drbd_bdev_open(struct gendisk *disk, blk_mode_t mode)
@@ -232,7 +260,7 @@ static int drbd_bdev_open(struct gendisk *disk, blk_mode_t mode)
 
 	kref_get(&dev->refs);
 	mutex_lock(&dev->res->open);
-	err = drbd_try_open(dev, &open);
+	err = drbd_try_open_masked(dev, &open);
 	if (err && open.counted)
 		drbd_open_undo_count(dev, first_writer);
 	if (!err) {
@@ -242,6 +270,8 @@ static int drbd_bdev_open(struct gendisk *disk, blk_mode_t mode)
 			drbd_event_ops->opened(dev);
 	}
 	mutex_unlock(&dev->res->open);
+	if (!err && (first_writer || !open.read.primary))
+		drbd_drop_page_cache(dev);
 	if (err)
 		drbd_device_put(dev);
 	return err;

@@ -182,6 +182,7 @@ enum drbd_rv drbd_set_role(struct drbd_resource *res, bool primary, bool force,
 			   struct drbd_cmd *cmd);
 bool drbd_lost_peer_writes_pending(struct drbd_resource *res);
 enum drbd_rv drbd_promote_for_open(struct drbd_resource *res, int *refused_by);
+void drbd_drop_page_cache(struct drbd_device *dev);
 void drbd_demote_after_close(struct drbd_resource *res);
 void drbd_role_send_to_peers(struct drbd_resource *res, bool consider_resync);
 

@@ -339,12 +339,25 @@ static bool drbd_conn_connect_transport(struct drbd_connection *conn)
 		return true;
 	case -EAGAIN:
 	case -ENOMEM:
+	case -ENOBUFS:
+	case -ENFILE:	/* no memory for the inode of a socket */
 	case -EADDRNOTAVAIL:
 		break;
 	case -EDESTADDRREQ:
 		drbd_err(conn, "no path\n");
 		next = DRBD_C_DISCONNECTING;
 		break;
+	case -EADDRINUSE:
+		/*
+		 * We do not listen while connected, so the port may have been
+		 * taken meanwhile. bind() also fails this way without memory.
+		 */
+		if (READ_ONCE(conn->connects)) {
+			drbd_warn(conn, "local port is in use, retrying\n");
+			drbd_conn_stays_connecting(conn);
+			break;
+		}
+		fallthrough;
 	default:
 		drbd_err(conn, "failed to connect: %d\n", rv);
 		next = DRBD_C_DISCONNECTING;

@@ -482,13 +482,19 @@ static bool primary_would_switch_data(const struct drbd_handshake *h,
 	bool newer = !h->second_primary && h->own_disk <= DRBD_D_OUTDATED &&
 		     drbd_uuid_superseded(h->c.ids, h->own_disk, h->c.view,
 					  strategy);
-	/* It may have last writes that the source we read from has missed. */
+	/*
+	 * It may have last writes that the source we read from has missed. One
+	 * that attaches is our neighbor already, and so is never stable.
+	 */
 	bool crashed = !h->second_primary && h->other_source != DRBD_NO_NODE &&
 		       h->has_data && h->peer_disk >= DRBD_D_CONSISTENT &&
 		       h->c.view->flags & DRBD_UUID_FLAG_CRASHED_PRIMARY &&
-		       h->c.view->flags & DRBD_UUID_FLAG_STABLE;
+		       (h->attach || h->c.view->flags & DRBD_UUID_FLAG_STABLE);
+	/* Dropping the connection could cost us the quorum. */
+	bool quorate = h->sb.quorum && h->sb.quorate;
 
-	return (older || newer || crashed) && h->c.connecting &&
+	return (h->c.connecting ? older || newer || crashed :
+				  h->attach && crashed && !quorate) &&
 	       h->role == DRBD_ROLE_PRIMARY &&
 	       (drbd_strategy_is_target(strategy) || strategy == DRBD_NO_SYNC);
 }

@@ -10,6 +10,7 @@
 #include <linux/major.h>
 #include <linux/module.h>
 #include <linux/slab.h>
+#include <linux/wait_bit.h>
 
 #include "../io/io.h"
 #include "../meta/meta.h"
@@ -462,6 +463,7 @@ void drbd_device_stop(struct drbd_device *dev)
 	/* drbd_backing_unlink() needs the gendisk in sysfs. */
 	flush_work(&dev->release_work);
 	del_gendisk(dev->disk);
+	wait_var_event(&dev->plugs, !atomic_read_acquire(&dev->plugs));
 	/* Peers could start requests until replication was turned off. */
 	wait_event(res->st.wait, !READ_ONCE(dev->requests));
 	flush_delayed_work(&dev->refused_work);

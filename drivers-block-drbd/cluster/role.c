@@ -9,6 +9,7 @@
 
 #include <linux/blkdev.h>
 #include <linux/delay.h>
+#include <linux/mm.h>
 #include <linux/random.h>
 #include <linux/sched/signal.h>
 #include <linux/slab.h>
@@ -173,6 +174,16 @@ static void drbd_set_disks_ro(struct drbd_resource *res, bool read_only)
 		set_disk_ro(dev->disk, read_only);
 }
 
+/*
+ * A reader may have kept pages cached, or even mapped, across a resync.
+ * invalidate_inode_pages2() would wait for reads, which may be suspended.
+ */
+void drbd_drop_page_cache(struct drbd_device *dev)
+{
+	unmap_mapping_range(dev->disk->part0->bd_mapping, 0, 0, 0);
+	invalidate_bdev(dev->disk->part0);
+}
+
 static void drbd_after_promote(struct drbd_resource *res, bool forced)
 {
 	struct drbd_connection *conn;
@@ -185,6 +196,7 @@ static void drbd_after_promote(struct drbd_resource *res, bool forced)
 		/* The role has changed, so a signal must not skip this. */
 		while (forced && !drbd_volume_new_uuid(dev, true))
 			wait_event(res->st.wait, !drbd_uuids_frozen(dev));
+		drbd_drop_page_cache(dev);
 	}
 	drbd_role_send_to_peers(res, forced);
 	drbd_md_sync_all(res);
@@ -693,6 +705,7 @@ enum drbd_rv drbd_set_role(struct drbd_resource *res, bool primary, bool force,
 
 static enum drbd_rv drbd_set_role_auto(struct drbd_resource *res,
 				       struct drbd_role_change *role,
+				       struct task_struct *task,
 				       int *refused_by)
 {
 	char cause[DRBD_CAUSE_SIZE];
@@ -702,8 +715,8 @@ static enum drbd_rv drbd_set_role_auto(struct drbd_resource *res,
 	};
 	enum drbd_rv rv;
 
-	snprintf(cause, sizeof(cause), "%s:%d auto-%s", current->comm,
-		 task_pid_nr(current), role->primary ? "promote" : "demote");
+	snprintf(cause, sizeof(cause), "%s:%d auto-%s", task->comm,
+		 task_pid_nr(task), role->primary ? "promote" : "demote");
 	rv = __drbd_set_role(res, role, &own, NULL);
 	*refused_by = own.refused_by;
 	return rv;
@@ -719,28 +732,46 @@ enum drbd_rv drbd_promote_for_open(struct drbd_resource *res, int *refused_by)
 
 	lockdep_assert_held(&res->open);
 
-	return drbd_set_role_auto(res, &role, refused_by);
+	return drbd_set_role_auto(res, &role, current, refused_by);
 }
 
-/*
- * Auto-demote after the last opener has closed. Signals are blocked: that
- * process may just have been killed, which must not abort the demotion.
- */
-void drbd_demote_after_close(struct drbd_resource *res)
+struct drbd_auto_demote {
+	struct work_struct work;
+	struct completion done;
+	struct drbd_resource *res;
+	struct task_struct *closer;
+};
+
+static void drbd_auto_demote_work(struct work_struct *work)
 {
+	struct drbd_auto_demote *ad =
+		container_of(work, struct drbd_auto_demote, work);
 	struct drbd_role_change role = { .auto_demote = true };
-	sigset_t all, old;
 	enum drbd_rv rv;
 	int refused_by;
 
+	rv = drbd_set_role_auto(ad->res, &role, ad->closer, &refused_by);
+	if (rv < DRBD_SS_SUCCESS)
+		drbd_log_auto_failed(ad->res, "demote", rv, refused_by);
+	complete(&ad->done);
+}
+
+/*
+ * Auto-demote after the last opener has closed. A close is not restarted, so
+ * leave this to a worker. Even with all signals blocked, current could be
+ * interrupted by task work, the freezer, or a group stop or exit.
+ */
+void drbd_demote_after_close(struct drbd_resource *res)
+{
+	struct drbd_auto_demote ad = { .res = res, .closer = current };
+
 	lockdep_assert_held(&res->open);
 
-	sigfillset(&all);
-	sigprocmask(SIG_SETMASK, &all, &old);
-	rv = drbd_set_role_auto(res, &role, &refused_by);
-	sigprocmask(SIG_SETMASK, &old, NULL);
-	if (rv < DRBD_SS_SUCCESS)
-		drbd_log_auto_failed(res, "demote", rv, refused_by);
+	init_completion(&ad.done);
+	INIT_WORK_ONSTACK(&ad.work, drbd_auto_demote_work);
+	queue_work(system_dfl_long_wq, &ad.work);
+	wait_for_completion_state(&ad.done, TASK_IDLE);
+	destroy_work_on_stack(&ad.work);
 }
 
 /*

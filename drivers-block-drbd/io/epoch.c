@@ -176,7 +176,7 @@ static void drbd_epoch_flush(struct drbd_connection *conn)
 		bio->bi_private = pd;
 		bio->bi_end_io = drbd_epoch_flush_endio;
 		atomic_inc(&conn->in.flushes);
-		drbd_payload_submit(pd->dev, DRBD_FAULT_WRITE, bio);
+		drbd_payload_submit(pd->dev, DRBD_FAULT_NONE, bio, false);
 	}
 	drbd_epoch_flush_put(conn);
 }

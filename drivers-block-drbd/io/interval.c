@@ -60,15 +60,11 @@ void drbd_interval_end_lazy(struct drbd_interval *iv)
 		iv->st.flags |= DRBD_INTERVAL_BACKING_COMPLETED;
 }
 
-/*
- * Must @iv, which is in the tree, wait for an overlapping interval? If so,
- * @iv->unblocked() is called later, during a walk of the tree, which it must
- * not change. Also marks overlapping verify requests.
- */
-bool drbd_interval_blocked(struct drbd_device *dev, struct drbd_interval *iv)
+/* Like drbd_interval_blocked(), but returns the first blocker, or NULL. */
+static struct drbd_interval *drbd_interval_check(struct drbd_device *dev,
+						 struct drbd_interval *iv)
 {
-	struct drbd_interval *old;
-	bool waiting = false;
+	struct drbd_interval *old, *blocker = NULL;
 
 	lockdep_assert_held(&dev->res->st.lock);
 
@@ -85,14 +81,24 @@ bool drbd_interval_blocked(struct drbd_device *dev, struct drbd_interval *iv)
 			old->marked = true;
 			break;
 		case DRBD_CONFLICT_WAIT:
-			waiting = true;
+			blocker = blocker ?: old;
 			break;
 		}
 	}
-	drbd_interval_set_waiting(dev, iv, waiting);
-	if (!waiting)
+	drbd_interval_set_waiting(dev, iv, blocker);
+	if (!blocker)
 		drbd_interval_unblock(&iv->st);
-	return waiting;
+	return blocker;
+}
+
+/*
+ * Must @iv, which is in the tree, wait for an overlapping interval? If so,
+ * @iv->unblocked() is called later, during a walk of the tree, which it must
+ * not change. Also marks overlapping verify requests.
+ */
+bool drbd_interval_blocked(struct drbd_device *dev, struct drbd_interval *iv)
+{
+	return drbd_interval_check(dev, iv);
 }
 
 /*
@@ -117,17 +123,32 @@ void drbd_interval_insert_verify(struct drbd_device *dev,
 	drbd_interval_insert(dev, iv);
 }
 
-/* Recheck the intervals that wait in this range. */
+static bool drbd_interval_waits_for(const struct drbd_interval *iv,
+				    const struct drbd_interval *old)
+{
+	return old != iv && old->first <= iv->last && iv->first <= old->last &&
+	       drbd_interval_conflict(&iv->st, &old->st, iv->send_only) ==
+	       DRBD_CONFLICT_WAIT;
+}
+
+/*
+ * Recheck the intervals that wait in this range. Thousands of writes may wait
+ * for one block, so try the last blocker before searching through all of them.
+ */
 static void drbd_interval_wake_waiters(struct drbd_device *dev, u64 first,
 				       u64 last)
 {
-	struct drbd_interval *iv;
+	struct drbd_interval *iv, *blocker = NULL;
 
 	if (!dev->intervals_waiting)
 		return;
 	for (iv = itree_iter_first(&dev->intervals, first, last); iv;
 	     iv = itree_iter_next(iv, first, last)) {
-		if (iv->waiting && !drbd_interval_blocked(dev, iv))
+		if (!iv->waiting ||
+		    (blocker && drbd_interval_waits_for(iv, blocker)))
+			continue;
+		blocker = drbd_interval_check(dev, iv);
+		if (!blocker)
 			iv->unblocked(iv);
 	}
 }

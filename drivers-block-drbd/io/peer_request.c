@@ -481,7 +481,7 @@ static void drbd_peer_req_discard_work(struct work_struct *work)
 	refcount_inc(&req->refs);
 	if (drbd_tracked_io_begin(backing, &io, drbd_peer_req_discard_timeout,
 				  req)) {
-		err = drbd_issue_discard(bdev, sector, bytes, flags);
+		err = drbd_issue_discard(bdev, sector, bytes, flags, false);
 		pending = drbd_tracked_io_end(backing, &io);
 	}
 	if (refcount_dec_and_test(&req->refs)) {
@@ -519,7 +519,7 @@ static void drbd_peer_req_submit(struct drbd_peer_req *req)
 	bio->bi_opf = req->opf;
 	bio->bi_private = req;
 	bio->bi_end_io = drbd_peer_req_endio;
-	drbd_payload_submit(dev, DRBD_FAULT_WRITE, bio);
+	drbd_payload_submit(dev, DRBD_FAULT_WRITE, bio, false);
 }
 
 void drbd_peer_writes_submit(struct list_head *ready)

@@ -167,7 +167,7 @@ static void drbd_peer_read_endio(struct bio *bio)
 }
 
 /* The caller's disk reference passes to the bio. */
-static void drbd_peer_read_submit(struct drbd_peer_read *rd)
+static void drbd_peer_read_submit(struct drbd_peer_read *rd, bool async)
 {
 	struct bio *bio = drbd_payload_alloc(rd->bytes);
 	struct drbd_peer_device *pd = rd->pd;
@@ -180,7 +180,7 @@ static void drbd_peer_read_submit(struct drbd_peer_read *rd)
 	bio->bi_end_io = drbd_peer_read_endio;
 	trace_drbd_peer_request_submit(pd, REQ_OP_READ, rd->id, rd->sector,
 				       rd->bytes);
-	drbd_payload_submit(pd->dev, DRBD_FAULT_READ, bio);
+	drbd_payload_submit(pd->dev, DRBD_FAULT_READ, bio, async);
 }
 
 /* Get a disk reference if the disk is UpToDate, and a reply can be sent. */
@@ -206,7 +206,7 @@ static void drbd_peer_read_submit_work(struct work_struct *work)
 	if (rd->failed)
 		drbd_peer_read_queue_reply(rd);
 	else
-		drbd_peer_read_submit(rd);
+		drbd_peer_read_submit(rd, true);
 	drbd_peer_read_put(rd);
 }
 
@@ -242,7 +242,7 @@ static void drbd_peer_read_start(struct drbd_peer_device *pd,
 	if (starved)
 		drbd_put_ldev(pd->dev);
 	else
-		drbd_peer_read_submit(rd);
+		drbd_peer_read_submit(rd, false);
 }
 
 /* Handle P_DATA_REQUEST. An error drops the connection. */

@@ -336,13 +336,28 @@ static int drbd_recv_into_bio(struct drbd_connection *conn, struct bio *bio,
 	return drbd_recv_iter(conn, &to);
 }
 
+/*
+ * The pages of a read need not be stable, and may even repeat within @bio. So
+ * check the digest in a bounce buffer.
+ */
+static int drbd_recv_bounced(struct drbd_connection *conn,
+			     const struct drbd_packet *p, struct bio *bio)
+{
+	struct bio *copy = drbd_integrity_receive(conn, p, p->body.data.sector);
+
+	if (IS_ERR(copy))
+		return PTR_ERR(copy);
+	bio_copy_data(bio, copy);
+	drbd_payload_free(copy);
+	return 0;
+}
+
 int drbd_got_data_reply(struct drbd_connection *conn,
 			struct drbd_peer_device *pd, struct drbd_packet *p)
 {
 	struct drbd_resource *res = conn->res;
 	const struct drbd_wire_data *w = &p->body.data;
 	u32 bytes = drbd_integrity_bytes(conn, p);
-	u8 digest[DRBD_WIRE_MAX_DIGEST];
 	struct bio *master = NULL;
 	struct drbd_req *req;
 	unsigned long irq;
@@ -357,9 +372,10 @@ int drbd_got_data_reply(struct drbd_connection *conn,
 	if (!master)
 		return drbd_req_unknown_reply(conn, "P_DATA_REPLY", w->sector,
 					      w->block_id);
-	rv = drbd_integrity_recv_digest(conn, digest) ?:
-	     drbd_recv_into_bio(conn, master, bytes) ?:
-	     drbd_integrity_check(conn, p, master, w->sector, digest);
+	if (conn->link.data_digest)
+		rv = drbd_recv_bounced(conn, p, master);
+	else
+		rv = drbd_recv_into_bio(conn, master, bytes);
 	spin_lock_irqsave(&res->st.lock, irq);
 	if (rv) {
 		drbd_request_receive(&req->r, conn->node_id, false);
@@ -621,11 +637,14 @@ drbd_oldest_request_at_peer(struct drbd_connection *conn, bool pending)
  * another connected peer has yet to confirm the oldest write, and this one has
  * confirmed it. If it did not get that write, half of the timeout must have
  * passed since, or a steady writer would keep a hung peer from timing out.
+ *
+ * P_PEER_ACK also waits for P_OUT_OF_SYNC, which may be queued behind a bitmap.
  */
 bool drbd_waits_for_other_peer(struct drbd_connection *conn)
 {
 	const u16 mask = DRBD_REQ_EXP_BARRIER_ACK | DRBD_REQ_NET_DONE |
 			 DRBD_REQ_NET_LOST;
+	const u16 unsent = DRBD_REQ_NET_QUEUED | DRBD_REQ_NET_READY;
 	struct drbd_req *req;
 	int node;
 
@@ -640,6 +659,9 @@ bool drbd_waits_for_other_peer(struct drbd_connection *conn)
 		return false;
 	drbd_request_for_each_peer(&req->r, node) {
 		if ((req->r.net[node] & mask) == DRBD_REQ_EXP_BARRIER_ACK)
+			return true;
+		if ((req->r.net[node] & unsent) == unsent &&
+		    !(req->r.net[conn->node_id] & DRBD_REQ_NET_QUEUED))
 			return true;
 	}
 	return false;

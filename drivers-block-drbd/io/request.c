@@ -577,6 +577,7 @@ static u32 drbd_req_done(struct drbd_req *req, bool *al_wanted)
 			u64 ok = drbd_request_ok_nodes(&req->r,
 						       dev->res->node_id);
 
+			dev->res->nr_settled++;
 			drbd_bm_mark_partial_nodes(dev, ok);
 			fx |= drbd_req_queue_oos(req, newly);
 			drbd_req_remind_targets(req, req->marked & ~ok);
@@ -659,6 +660,7 @@ static void drbd_log_remove(struct drbd_req *req)
 	struct drbd_resource *res = req->dev->res;
 	struct drbd_req *next = drbd_log_next(req);
 	struct drbd_connection *conn;
+	struct drbd_device *dev;
 	unsigned long i;
 
 	if (res->walk == req)
@@ -671,6 +673,11 @@ static void drbd_log_remove(struct drbd_req *req)
 			conn->out.confirmed[false] = NULL;
 		if (conn->out.confirmed[true] == req)
 			conn->out.confirmed[true] = NULL;
+	}
+	if (req->r.state & DRBD_REQ_WRITE && req->r.size &&
+	    res->nr_settled-- == DRBD_MAX_SETTLED) {
+		xa_for_each(&res->devices, i, dev)
+			drbd_req_kick_waiting(dev);
 	}
 	rcu_read_unlock();
 	list_del_init(&req->log);

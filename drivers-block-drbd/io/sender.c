@@ -83,7 +83,7 @@ static bool drbd_gather_packet(struct drbd_send_batch *b, const void *header,
 		bio_for_each_bvec(bv, bio, iter) {
 			if (n == ARRAY_SIZE(b->vec))
 				return false;
-			if (!sendpages_ok(bv.bv_page, bv.bv_len, bv.bv_offset))
+			if (!drbd_bvec_may_splice(&bv))
 				flags &= ~DRBD_SEND_ZEROCOPY;
 			b->vec[n++] = bv;
 		}

@@ -18,6 +18,7 @@
 #include <linux/hashtable.h>
 #include <linux/sizes.h>
 #include <linux/slab.h>
+#include <linux/wait_bit.h>
 
 #include "../meta/meta.h"
 #include "../meta/size_rules.h"
@@ -48,6 +49,7 @@ struct drbd_direct_read {
 };
 
 static struct bio_set drbd_clone_bio_set;
+static struct bio_set drbd_split_bio_set;
 /* Not shared: its work waits for memory that other work items free. */
 static struct workqueue_struct *submit_wq;
 
@@ -61,13 +63,16 @@ int drbd_submit_init(void)
 	err = bioset_init(&drbd_clone_bio_set, BIO_POOL_SIZE,
 			  offsetof(struct drbd_direct_read, clone),
 			  BIOSET_PERCPU_CACHE);
+	if (!err)
+		err = bioset_init(&drbd_split_bio_set, BIO_POOL_SIZE, 0, 0);
 	if (err)
-		destroy_workqueue(submit_wq);
+		drbd_submit_exit();
 	return err;
 }
 
 void drbd_submit_exit(void)
 {
+	bioset_exit(&drbd_split_bio_set);
 	bioset_exit(&drbd_clone_bio_set);
 	destroy_workqueue(submit_wq);
 }
@@ -164,6 +169,9 @@ static enum drbd_admission drbd_admission_check(struct drbd_device *dev,
 {
 	const struct drbd_admit_state admit = drbd_admission_inputs(dev, write);
 
+	if (write && !admit.io_error &&
+	    dev->res->nr_settled >= DRBD_MAX_SETTLED)
+		return DRBD_ADMIT_WAIT;
 	return drbd_admit_request(&admit);
 }
 
@@ -279,14 +287,23 @@ static void drbd_req_queue_discard(struct drbd_req *req)
 	queue_work(drbd_disk_wq, &dev->discard_work);
 }
 
+/* Should a write that has ended with @status be retried from a copy? */
+static bool drbd_req_needs_copy(struct drbd_req *req, blk_status_t status)
+{
+	if (!status || (req->op & REQ_OP_MASK) != REQ_OP_WRITE)
+		return false;
+	/* A guard check also fails if user space has changed its buffer. */
+	if (status == BLK_STS_PROTECTION)
+		return req->r.size;
+	return drbd_error_is_request_fault(blk_status_to_errno(status)) &&
+	       drbd_req_is_replicated(req);
+}
+
 static void drbd_req_local_endio(struct bio *bio)
 {
 	struct drbd_req *req = bio->bi_private;
 
-	if (READ_ONCE(req->saved) ||
-	    (drbd_error_is_request_fault(blk_status_to_errno(bio->bi_status)) &&
-	     (req->op & REQ_OP_MASK) == REQ_OP_WRITE &&
-	     drbd_req_is_replicated(req)))
+	if (READ_ONCE(req->saved) || drbd_req_needs_copy(req, bio->bi_status))
 		drbd_req_queue_discard(req);
 	else
 		drbd_req_local_complete(bio);
@@ -387,7 +404,8 @@ void drbd_req_discard_work(struct work_struct *work)
 			flags = DRBD_DISCARD_ZERO_OUT |
 				(req->op & REQ_NOUNMAP ? 0 : DRBD_DISCARD_TRIM);
 		err = drbd_issue_discard(drbd_data_bdev(dev->backing),
-					 req->sector, req->r.size, flags);
+					 req->sector, req->r.size, flags,
+					 false);
 		local->bi_status = errno_to_blk_status(err);
 		bio_endio(local);
 	}
@@ -631,8 +649,9 @@ static void drbd_submit_unlock(struct drbd_device *dev, struct bio_list *submit,
 		if (drbd_op_discards_or_zeroes(local->bi_opf))
 			drbd_req_queue_discard(local->bi_private);
 		else
-			drbd_submit(dev->minor,
-				    drbd_op_fault_type(local->bi_opf), local);
+			drbd_submit(dev->backing,
+				    drbd_op_fault_type(local->bi_opf), local,
+				    false);
 	}
 	blk_finish_plug(&plug);
 }
@@ -968,18 +987,18 @@ static void drbd_req_alloc_local_bio(struct drbd_req *req, gfp_t gfp)
 }
 
 /* A peer with lower limits may have connected since @bio was split. */
-static bool drbd_bio_exceeds_limits(struct bio *bio)
+static unsigned int drbd_bio_max_sectors(struct bio *bio)
 {
 	const struct queue_limits *lim = bdev_limits(bio->bi_bdev);
 
 	switch (bio_op(bio)) {
 	case REQ_OP_DISCARD:
 		/* A limit from sysfs can be too low to split by. */
-		return bio_sectors(bio) > lim->max_hw_discard_sectors;
+		return READ_ONCE(lim->max_hw_discard_sectors);
 	case REQ_OP_WRITE_ZEROES:
-		return bio_sectors(bio) > lim->max_write_zeroes_sectors;
+		return READ_ONCE(lim->max_write_zeroes_sectors);
 	default:
-		return bio_sectors(bio) > lim->max_sectors;
+		return READ_ONCE(lim->max_sectors);
 	}
 }
 
@@ -998,7 +1017,7 @@ static bool drbd_req_admit(struct drbd_req *req, bool first)
 	if ((req->local || drbd_req_disk(dev) < DRBD_D_INCONSISTENT) &&
 	    (first || bio_list_empty(&dev->waiting)) &&
 	    drbd_admission_check(dev, write) == DRBD_ADMIT &&
-	    !drbd_bio_exceeds_limits(req->master)) {
+	    bio_sectors(req->master) <= drbd_bio_max_sectors(req->master)) {
 		dev->in_flight[write]++;
 		return true;
 	}
@@ -1159,6 +1178,35 @@ static bool drbd_new_uuid_before_io(struct drbd_device *dev, bool write)
 	return !due || drbd_volume_new_uuid(dev, false);
 }
 
+/*
+ * Return the part of @bio that fits the limits, and requeue the rest. Returns
+ * NULL if @bio has been failed. Resubmitting it could deadlock: the reserve of
+ * bio_split_to_limits() may be held by bios that only the caller can start.
+ */
+static struct bio *drbd_split_waiting(struct drbd_device *dev, struct bio *bio)
+{
+	u32 block = bdev_logical_block_size(bio->bi_bdev) >> SECTOR_SHIFT;
+	u32 max = drbd_bio_max_sectors(bio);
+	struct bio *split;
+
+	if (bio_sectors(bio) <= max)
+		return bio;
+	if (max < block)
+		split = ERR_PTR(-EOPNOTSUPP);
+	else
+		split = bio_split(bio, round_down(max, block), GFP_NOIO,
+				  &drbd_split_bio_set);
+	if (IS_ERR(split)) {
+		bio->bi_status = errno_to_blk_status(PTR_ERR(split));
+		bio_endio(bio);
+		return NULL;
+	}
+	bio_chain(split, bio);
+	guard(spinlock_irq)(&dev->res->st.lock);
+	bio_list_add_head(&dev->waiting, bio);
+	return split;
+}
+
 /* Try to admit the first waiting bio. Returns true if there may be more. */
 static bool drbd_req_process_waiting(struct drbd_device *dev)
 {
@@ -1177,10 +1225,9 @@ static bool drbd_req_process_waiting(struct drbd_device *dev)
 	case DRBD_ADMIT:
 		bio_list_pop(&dev->waiting);
 		spin_unlock_irqrestore(&dev->res->st.lock, irq);
-		if (drbd_bio_exceeds_limits(bio)) {
-			submit_bio_noacct(bio);
+		bio = drbd_split_waiting(dev, bio);
+		if (!bio)
 			return true;
-		}
 		/* This checks again, as the state may change meanwhile. */
 		bio_list_add(&bios, bio);
 		drbd_submit_batch(dev, &bios, true);
@@ -1305,7 +1352,8 @@ static void drbd_direct_read_submit(struct drbd_device *dev, struct bio *master)
 	read->begun = bio_start_io_acct(master);
 	clone->bi_private = master;
 	clone->bi_end_io = drbd_direct_read_endio;
-	drbd_submit(dev->minor, drbd_op_fault_type(clone->bi_opf), clone);
+	drbd_submit(dev->backing, drbd_op_fault_type(clone->bi_opf), clone,
+		    false);
 }
 
 /* The writes that a plugged task has submitted to a device */
@@ -1313,17 +1361,18 @@ struct drbd_plug {
 	struct blk_plug_cb cb;
 	struct bio_list bios;
 	unsigned int bytes;
-	struct percpu_ref *queue;	/* keeps del_gendisk() waiting */
+	bool counted;	/* in &drbd_device.plugs */
 };
 
 static void drbd_unplug(struct blk_plug_cb *cb, bool from_schedule)
 {
 	struct drbd_plug *plug = container_of(cb, struct drbd_plug, cb);
+	struct drbd_device *dev = cb->data;
 
 	if (!from_schedule && !bio_list_empty(&plug->bios))
-		drbd_submit_batch(cb->data, &plug->bios, false);
-	drbd_submit_defer(cb->data, &plug->bios);
-	percpu_ref_put(plug->queue);
+		drbd_submit_batch(dev, &plug->bios, false);
+	drbd_submit_defer(dev, &plug->bios);
+	atomic_dec_and_wake_up(&dev->plugs);
 	kfree(plug);
 }
 
@@ -1340,9 +1389,13 @@ static bool drbd_plug_write(struct drbd_device *dev, struct bio_list *bios)
 	if (!cb)
 		return false;
 	plug = container_of(cb, struct drbd_plug, cb);
-	if (!plug->queue) {
-		plug->queue = &dev->disk->queue->q_usage_counter;
-		percpu_ref_get(plug->queue);
+	if (!plug->counted) {
+		/*
+		 * A queue reference would deadlock with a freeze: the callback
+		 * of an upper driver may run first, and enter our queue.
+		 */
+		plug->counted = true;
+		atomic_inc(&dev->plugs);
 		/*
 		 * Run last. We may wait for I/O that the callback of a lower
 		 * driver holds, and sleeping in a callback flushes no others.
@@ -1380,6 +1433,8 @@ void drbd_submit_bio(struct bio *bio)
 	bio = bio_split_to_limits(bio);
 	if (!bio)
 		return;
+	/* An error counts as a disk failure, so let the lower driver retry. */
+	bio->bi_opf &= ~REQ_FAILFAST_MASK;
 	write = op_is_write(bio->bi_opf);
 	if (!write && drbd_direct_read_get(dev)) {
 		drbd_direct_read_submit(dev, bio);

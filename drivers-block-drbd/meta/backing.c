@@ -14,11 +14,13 @@
  *
  * If the disk stops responding, waiters get an error while their I/O is still
  * in flight. Its buffers are left alone and the disk stays open until that I/O
- * completes. A task that is blocked in submit_bio() is not released.
+ * completes. Nothing can abort submit_bio(), so with a disk-timeout, a worker
+ * calls that.
  */
 
 #include <linux/bio.h>
 #include <linux/blkdev.h>
+#include <linux/file.h>
 #include <linux/slab.h>
 #include <linux/sort.h>
 
@@ -32,6 +34,8 @@
 #define BITMAP_BATCH_PAGES	512
 #define BITMAP_BATCH_BIOS	64
 #define BITMAP_RESERVE_PAGES	4
+/* Time spent queued counts for disk-timeout, so keep the queue short. */
+#define DATA_QUEUE_DEPTH	32
 
 /* Indexed metadata of several DRBD devices can share one block device. */
 static const char shared_holder[] = "drbd metadata";
@@ -46,6 +50,80 @@ struct drbd_bm_batch {
 	unsigned int nr_pages;
 	bool cleared;		/* bits were cleared in one of the pages */
 };
+
+static void drbd_bio_queue_work(struct work_struct *work)
+{
+	struct drbd_bio_queue *q =
+		container_of(work, struct drbd_bio_queue, work);
+	struct bio_list bios = BIO_EMPTY_LIST;
+	struct blk_plug plug;
+	struct bio *bio;
+
+	spin_lock_irq(&q->backing->wait.lock);
+	bio_list_merge_init(&bios, &q->list);
+	WRITE_ONCE(q->nr, 0);
+	wake_up_all_locked(&q->backing->wait);
+	spin_unlock_irq(&q->backing->wait.lock);
+	blk_start_plug(&plug);
+	while ((bio = bio_list_pop(&bios)))
+		submit_bio_noacct(bio);
+	blk_finish_plug(&plug);
+}
+
+static void drbd_bio_queue_init(struct drbd_bio_queue *q,
+				struct drbd_backing *backing)
+{
+	q->backing = backing;
+	INIT_WORK(&q->work, drbd_bio_queue_work);
+}
+
+/* A hung data device must not hold up the I/O for external metadata. */
+static void drbd_bio_queue_add(struct drbd_backing *backing, struct bio *bio)
+{
+	struct drbd_bio_queue *q = bio->bi_bdev == drbd_data_bdev(backing) ?
+				   &backing->data_queue : &backing->md_queue;
+
+	guard(spinlock_irq)(&backing->wait.lock);
+	bio_list_add(&q->list, bio);
+	WRITE_ONCE(q->nr, q->nr + 1);
+	queue_work(drbd_bio_wq, &q->work);
+}
+
+/**
+ * drbd_submit() - submit_bio_noacct() for the data device
+ * @backing: the disk
+ * @fault: the kind of fault to inject
+ * @bio: the bio
+ * @async: never block; for per-request work items, which could use up
+ *   max_active
+ *
+ * With a disk-timeout, this only blocks until the disk is aborted.
+ */
+void drbd_submit(struct drbd_backing *backing, enum drbd_fault fault,
+		 struct bio *bio, bool async)
+{
+	struct drbd_bio_queue *q = &backing->data_queue;
+
+	if (fault != DRBD_FAULT_NONE && drbd_fault(backing->minor, fault)) {
+		bio_io_error(bio);
+	} else if (async) {
+		drbd_bio_queue_add(backing, bio);
+	} else if (READ_ONCE(backing->timeout)) {
+		wait_event(backing->wait, READ_ONCE(q->nr) < DATA_QUEUE_DEPTH ||
+					  READ_ONCE(backing->aborted));
+		drbd_bio_queue_add(backing, bio);
+	} else {
+		submit_bio_noacct(bio);
+	}
+}
+
+static void drbd_md_submit(struct drbd_backing *backing, struct bio *bio)
+{
+	if (READ_ONCE(backing->timeout))
+		drbd_bio_queue_add(backing, bio);
+	else
+		submit_bio(bio);
+}
 
 static void drbd_backing_count_io(struct drbd_backing *backing)
 {
@@ -134,7 +212,7 @@ static int drbd_md_io_submit_wait(struct drbd_backing *backing,
 	io->backing = backing;
 	io->bio.bi_end_io = drbd_md_endio;
 	drbd_md_io_start(backing, &io->pending);
-	submit_bio(&io->bio);
+	drbd_md_submit(backing, &io->bio);
 	err = drbd_md_io_wait(backing, bdev, &io->pending, 0);
 	if (err)
 		return err;
@@ -308,6 +386,8 @@ struct drbd_backing *drbd_backing_open(const char *data, const char *meta,
 	init_waitqueue_head(&backing->wait);
 	INIT_LIST_HEAD(&backing->tracked);
 	INIT_WORK(&backing->fail_work, drbd_tracked_io_fail_work);
+	drbd_bio_queue_init(&backing->md_queue, backing);
+	drbd_bio_queue_init(&backing->data_queue, backing);
 	backing->idx = idx;
 	backing->interruptible = true;
 	backing->block = (void *)__get_free_page(GFP_NOIO);
@@ -330,6 +410,9 @@ struct drbd_backing *drbd_backing_open(const char *data, const char *meta,
 		*meta_failed = true;
 		goto close_data;
 	}
+	/* Our bios bypass the page cache; late writeback would undo them. */
+	sync_blockdev(drbd_data_bdev(backing));
+	sync_blockdev(drbd_meta_bdev(backing));
 	return backing;
 
 close_data:
@@ -368,11 +451,17 @@ void drbd_backing_close(struct drbd_backing *backing)
 {
 	wait_event(backing->wait, !READ_ONCE(backing->in_flight));
 	cancel_work_sync(&backing->fail_work);
+	cancel_work_sync(&backing->md_queue.work);
+	cancel_work_sync(&backing->data_queue.work);
 	/* Wait for the last drbd_md_io_end() to drop the lock. */
 	spin_lock_irq(&backing->wait.lock);
 	spin_unlock_irq(&backing->wait.lock);
-	bdev_fput(backing->meta);
-	bdev_fput(backing->data);
+	/* Another opener would keep pages that our bios have made stale. */
+	invalidate_bdev(drbd_data_bdev(backing));
+	invalidate_bdev(drbd_meta_bdev(backing));
+	/* fput() would leave them open until after the detach has returned. */
+	__fput_sync(backing->meta);
+	__fput_sync(backing->data);
 	drbd_backing_free(backing);
 }
 
@@ -523,7 +612,7 @@ int drbd_bm_load(struct drbd_backing *backing, struct drbd_bitmap *bm)
 			page += nr;
 		}
 		drbd_md_io_start(backing, &backing->bitmap_pending);
-		submit_bio(bio);
+		drbd_md_submit(backing, bio);
 		err = drbd_bm_io_wait(backing, BITMAP_READ_DEPTH - 1);
 		cond_resched();
 	}
@@ -619,7 +708,7 @@ static int drbd_bm_batch_write(struct drbd_bm_batch *batch)
 		    drbd_fault(backing->minor, DRBD_FAULT_MD_WRITE))
 			bio_io_error(bio);
 		else
-			submit_bio(bio);
+			drbd_md_submit(backing, bio);
 	}
 	blk_finish_plug(&plug);
 	backing->bitmap_writes += batch->nr_pages;
@@ -694,11 +783,46 @@ int drbd_bm_write_extents(struct drbd_backing *backing, struct drbd_bitmap *bm,
 }
 
 /*
+ * If the granularity is not a power of two, blkdev_issue_discard() splits in
+ * the middle of a chunk, which then keeps its data.
+ */
+static int drbd_discard_chunks(struct block_device *bdev,
+			       const struct drbd_discard_range *range)
+{
+	struct bio bio;
+	int err;
+
+	bio_init(&bio, bdev, NULL, 0, REQ_OP_DISCARD);
+	bio.bi_iter.bi_sector = range->sector;
+	bio.bi_iter.bi_size = range->sectors << SECTOR_SHIFT;
+	err = submit_bio_wait(&bio);
+	bio_uninit(&bio);
+	return err;
+}
+
+static int drbd_discard_piece(struct block_device *bdev,
+			      const struct drbd_discard_range *piece,
+			      enum drbd_discard_op op, bool exact)
+{
+	int err;
+
+	if (op == DRBD_DISCARD) {
+		err = drbd_discard_chunks(bdev, piece);
+		if (!err || !exact)
+			return err == -EOPNOTSUPP ? 0 : err;
+	}
+	return blkdev_issue_zeroout(bdev, piece->sector, piece->sectors,
+				    GFP_NOIO, op == DRBD_DISCARD_ZERO_KEEP ?
+				    BLKDEV_ZERO_NOUNMAP : 0);
+}
+
+/*
  * Synchronously discard or zero a range. @flags is DRBD_DISCARD_TRIM and/or
- * DRBD_DISCARD_ZERO_OUT. The caller decides whether an error fails the disk.
+ * DRBD_DISCARD_ZERO_OUT. With @exact, zero what the device refuses to discard.
+ * The caller decides whether an error fails the disk.
  */
 int drbd_issue_discard(struct block_device *bdev, u64 sector, u32 bytes,
-		       unsigned int flags)
+		       unsigned int flags, bool exact)
 {
 	struct drbd_discard_range left = { sector, bytes >> SECTOR_SHIFT };
 	struct drbd_discard_geometry geometry;
@@ -709,16 +833,13 @@ int drbd_issue_discard(struct block_device *bdev, u64 sector, u32 bytes,
 	drbd_discard_geometry(bdev_discard_granularity(bdev),
 			      bdev_discard_alignment(bdev),
 			      bdev_max_discard_sectors(bdev), &geometry);
-	while (!err &&
-	       drbd_discard_next(&geometry, flags, &left, &piece, &op)) {
-		if (op == DRBD_DISCARD)
-			err = blkdev_issue_discard(bdev, piece.sector,
-						   piece.sectors, GFP_NOIO);
-		else
-			err = blkdev_issue_zeroout(bdev, piece.sector,
-						   piece.sectors, GFP_NOIO,
-						   op == DRBD_DISCARD_ZERO ? 0 :
-						   BLKDEV_ZERO_NOUNMAP);
+	/* A full thin pool fails the zeroing, but needs the discards. */
+	while (drbd_discard_next(&geometry, flags, &left, &piece, &op)) {
+		int ret = drbd_discard_piece(bdev, &piece, op, exact);
+
+		if (ret && op == DRBD_DISCARD)
+			return ret;
+		err = err ?: ret;
 	}
 	return err;
 }

@@ -231,6 +231,8 @@ static int drbd_resize_update_md(struct drbd_resize_ctx *ctx)
 		drbd_err(dev, "cannot write metadata for the new size: %d\n",
 			 err);
 		drbd_fail_disk(dev);
+		/* To our callers, -ENOSPC means that nothing has changed. */
+		err = -EIO;
 	} else if (moving) {
 		drbd_info(dev, "metadata moved to sector %lld\n",
 			  ctx->area.first);
@@ -376,10 +378,11 @@ static void drbd_limits_stack_bdev(struct drbd_device *dev, bool has_disk,
 	struct queue_limits stacked;
 
 	blk_set_stacking_limits(&stacked);
-	if (has_disk)
+	if (has_disk) {
 		queue_limits_stack_bdev(&stacked, drbd_data_bdev(dev->backing),
 					0, dev->disk->disk_name);
-	lim->dma_alignment = stacked.dma_alignment;
+		lim->dma_alignment = stacked.dma_alignment;
+	}
 	lim->seg_boundary_mask = stacked.seg_boundary_mask;
 	lim->virt_boundary_mask = stacked.virt_boundary_mask;
 	lim->max_segments = stacked.max_segments;
@@ -420,7 +423,11 @@ static void drbd_limits_to_queue_limits(struct queue_limits *lim,
 	lim->physical_block_size = to->physical_block_size;
 	lim->io_min = to->io_min;
 	lim->max_hw_discard_sectors = to->max_discard;
-	lim->discard_granularity = to->discard_granularity;
+	/* Discards are split by these, and the disk may have smaller blocks. */
+	lim->discard_granularity =
+		round_up(to->discard_granularity, to->logical_block_size);
+	lim->discard_alignment =
+		round_down(lim->discard_alignment, to->logical_block_size);
 	lim->max_write_zeroes_sectors = to->max_write_zeroes;
 	lim->features &= ~BLK_FEAT_ROTATIONAL;
 	/* P_SIZES does not tell whether a peer's disk has a write cache. */
@@ -484,6 +491,9 @@ void drbd_update_limits(struct drbd_device *dev)
 		limits.logical_block_size = lim.logical_block_size;
 	drbd_limits_to_queue_limits(&lim, &limits);
 	drbd_limits_stack_io_opt(&lim, peers, n);
+	/* Openers would not notice if a later attach raised the alignment. */
+	if (!has_disk && !dev->block_size_fixed)
+		lim.dma_alignment = lim.logical_block_size - 1;
 	err = queue_limits_commit_update(dev->disk->queue, &lim);
 	if (err)
 		drbd_err(dev, "the block layer refuses limits (%u/%u/%u): %d\n",

@@ -192,8 +192,11 @@ static void drbd_helper_build_env(struct drbd_helper_call *call)
 	struct drbd_resource *res = call->res;
 	struct drbd_device *dev = call->dev;
 
-	/* drbdadm-84 takes the volume from its argument, not DRBD_VOLUME. */
-	if (dev && drbd_resource_is_84(res))
+	/*
+	 * drbdadm-84 takes the volume from its argument, not DRBD_VOLUME.
+	 * drbdadm 9, which can use 8.4 mode too, refuses a volume there.
+	 */
+	if (dev && READ_ONCE(res->tools_84))
 		snprintf(call->resource, sizeof(call->resource), "minor-%u",
 			 dev->minor);
 	else
@@ -211,7 +214,8 @@ static void drbd_helper_build_env(struct drbd_helper_call *call)
 		if (!dev)
 			drbd_helper_env_volumes(call, res);
 	}
-	if (strstr(call->name, "fence")) {
+	/* Given the mask, handlers need node ids, which drbdadm-84 lacks. */
+	if (strstr(call->name, "fence") && !READ_ONCE(res->tools_84)) {
 		bool fence = !strcmp(call->name, "fence-peer");
 
 		drbd_helper_setenv(call, "UP_TO_DATE_NODES=0x%08llX",

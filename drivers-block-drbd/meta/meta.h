@@ -27,6 +27,7 @@ struct drbd_backing;
 
 /* Bit numbers in the module parameter enable_faults */
 enum drbd_fault {
+	DRBD_FAULT_NONE = -1,		/* for drbd_submit() */
 	DRBD_FAULT_MD_WRITE = 0,	/* including the bitmap */
 	DRBD_FAULT_MD_READ = 1,
 	DRBD_FAULT_RESYNC_WRITE = 2,
@@ -51,16 +52,6 @@ static inline bool drbd_fault(u32 minor, enum drbd_fault fault)
 static inline void drbd_fault_corrupt_rx(u32 minor, struct bio *bio) {}
 #endif
 
-/* submit_bio_noacct() with fault injection. */
-static inline void drbd_submit(u32 minor, enum drbd_fault fault,
-			       struct bio *bio)
-{
-	if (drbd_fault(minor, fault))
-		bio_io_error(bio);
-	else
-		submit_bio_noacct(bio);
-}
-
 /* Backing device and metadata I/O */
 
 /* Metadata I/O whose waiter may give up early */
@@ -77,6 +68,14 @@ struct drbd_tracked_io {
 	u64 submitted;		/* jiffies */
 	void (*fail)(void *arg);	/* ends it while still in flight */
 	void *arg;
+};
+
+/* Bios that a worker submits, as submit_bio() can block on a hung disk */
+struct drbd_bio_queue {
+	struct drbd_backing *backing;
+	struct bio_list list;	/* protected by drbd_backing.wait.lock */
+	unsigned int nr;	/* length of @list */
+	struct work_struct work;
 };
 
 /* An attached disk */
@@ -117,6 +116,8 @@ struct drbd_backing {
 	bool fail_tracked;	/* refuse new tracked I/O */
 	/* fails all of @tracked, after the disk state has changed */
 	struct work_struct fail_work;
+	struct drbd_bio_queue md_queue;
+	struct drbd_bio_queue data_queue;
 };
 
 static inline struct block_device *
@@ -137,6 +138,8 @@ int drbd_backing_link(struct drbd_backing *backing, struct gendisk *holder);
 void drbd_backing_unlink(struct drbd_backing *backing);
 void drbd_backing_close(struct drbd_backing *backing);
 void drbd_backing_abort(struct drbd_backing *backing);
+void drbd_submit(struct drbd_backing *backing, enum drbd_fault fault,
+		 struct bio *bio, bool async);
 int drbd_data_flush(struct drbd_backing *backing);
 int drbd_flush_before_md(struct drbd_backing *backing);
 bool drbd_tracked_io_begin(struct drbd_backing *backing,
@@ -159,7 +162,7 @@ int drbd_bm_write_extents(struct drbd_backing *backing, struct drbd_bitmap *bm,
 			  spinlock_t *lock, u32 *extents, unsigned int nr);
 
 int drbd_issue_discard(struct block_device *bdev, u64 sector, u32 bytes,
-		       unsigned int flags);
+		       unsigned int flags, bool exact);
 
 /* Disk references, UUIDs, the superblock and disk errors */
 

@@ -41,6 +41,9 @@ u64 drbd_volume_max_size_with(struct drbd_device *dev,
 	struct drbd_backing *backing = dev->backing;
 	u64 md_capacity = bdev_nr_sectors(drbd_meta_bdev(backing));
 
+	/* A removed disk has no capacity, but only fails with its next I/O. */
+	if (!md_capacity || !bdev_nr_sectors(drbd_data_bdev(backing)))
+		return dev->sb.effective_size;
 	/* Assume that internal metadata has moved to the current end. */
 	drbd_md_calc_layout(backing->idx, md_capacity, &layout);
 	return drbd_md_calc_capacity(backing->idx,
@@ -456,6 +459,7 @@ static void drbd_md_fill_superblock(struct drbd_device *dev)
 		};
 	}
 	memcpy(sb->history, dev->uuids.history, sizeof(sb->history));
+	drbd_sb_record_bitmap(sb);
 }
 
 /* Mask of the nodes whose slots have all changes since their bitmap UUIDs */

@@ -420,6 +420,54 @@ u32 drbd_sb_vacant_slots(const struct drbd_sb *sb)
 }
 
 /*
+ * drbdmeta can change the bitmap layout without adapting the bits. To detect
+ * that, record the layout in the unused dagtag of the local node, which
+ * drbdmeta preserves. Version 8 has no such field.
+ */
+void drbd_sb_record_bitmap(struct drbd_sb *sb)
+{
+	/* Negative with external metadata, which never moves */
+	u32 sectors = sb->layout.al_offset - sb->layout.bm_offset;
+	u64 vacant = drbd_sb_vacant_slots(sb);
+
+	if (sb->node_id >= 0 && sb->node_id < DRBD_NODES)
+		sb->peers[sb->node_id].bitmap_dagtag = vacant << 32 | sectors;
+}
+
+static u64 sb_bitmap_record(const struct drbd_sb *sb)
+{
+	if (sb->node_id < 0 || sb->node_id >= DRBD_NODES)
+		return 0;
+	return sb->peers[sb->node_id].bitmap_dagtag;
+}
+
+/*
+ * Mask of the slots that were freed or added while detached. drbdmeta does not
+ * give them the changes since day 0, which a vacant slot must have.
+ */
+u32 drbd_sb_vacated_slots(const struct drbd_sb *sb)
+{
+	u64 record = sb_bitmap_record(sb);
+
+	return record ? drbd_sb_vacant_slots(sb) & ~upper_32_bits(record) : 0;
+}
+
+/* Sectors by which an internal bitmap area has grown while detached */
+u32 drbd_sb_bitmap_growth(const struct drbd_sb *sb)
+{
+	const struct drbd_md_layout *layout = &sb->layout;
+	s64 now = (s64)layout->al_offset - layout->bm_offset;
+	u32 old = lower_32_bits(sb_bitmap_record(sb));
+
+	if (!old || old >= now || !IS_ALIGNED(old, DRBD_MD_BLOCK_SECT) ||
+	    old < drbd_md_bitmap_sectors(sb->effective_size,
+					 layout->bm_max_peers,
+					 layout->bm_bytes_per_bit))
+		return 0;
+	return now - old;
+}
+
+/*
  * Version 8 metadata
  *
  * A disk in this format keeps it, so that it can return to the 8.4 driver at

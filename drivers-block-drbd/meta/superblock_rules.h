@@ -96,6 +96,9 @@ void drbd_sb_decode_v08(const void *block, int node_id, struct drbd_sb *sb);
 u32 drbd_sb_flags_to_v08(u32 device_flags, u32 peer_flags);
 
 u32 drbd_sb_vacant_slots(const struct drbd_sb *sb);
+u32 drbd_sb_vacated_slots(const struct drbd_sb *sb);
+void drbd_sb_record_bitmap(struct drbd_sb *sb);
+u32 drbd_sb_bitmap_growth(const struct drbd_sb *sb);
 
 void drbd_sb_encode(const struct drbd_sb *sb, bool have_bitmap, void *block);
 

@@ -35,10 +35,15 @@ static struct crypto_shash *drbd_alg_alloc(struct drbd_connection *conn,
 		return NULL;
 	tfm = crypto_alloc_shash(name, 0, 0);
 	if (!IS_ERR(tfm)) {
-		if (crypto_shash_digestsize(tfm) <= DRBD_WIRE_MAX_DIGEST)
+		int err = -EMSGSIZE;
+
+		/* The name may come from the peer. */
+		if (crypto_shash_get_flags(tfm) & CRYPTO_TFM_NEED_KEY)
+			err = -ENOKEY;
+		else if (crypto_shash_digestsize(tfm) <= DRBD_WIRE_MAX_DIGEST)
 			return tfm;
 		crypto_free_shash(tfm);
-		tfm = ERR_PTR(-EMSGSIZE);
+		tfm = ERR_PTR(err);
 	}
 	return ERR_PTR(drbd_alg_error(conn, name, tfm));
 }
@@ -195,16 +200,10 @@ u32 drbd_integrity_bytes(struct drbd_connection *conn,
 	return p->data - conn->link.data_digest;
 }
 
-/* Receive the digest, if any; @digest has DRBD_WIRE_MAX_DIGEST bytes. */
-int drbd_integrity_recv_digest(struct drbd_connection *conn, u8 *digest)
-{
-	return drbd_recv_all(conn, digest, conn->link.data_digest);
-}
-
 /* Check the received payload against @digest. @sector is for the log. */
-int drbd_integrity_check(struct drbd_connection *conn,
-			 const struct drbd_packet *p, struct bio *bio,
-			 u64 sector, const u8 *digest)
+static int drbd_integrity_check(struct drbd_connection *conn,
+				const struct drbd_packet *p, struct bio *bio,
+				u64 sector, const u8 *digest)
 {
 	u32 size = conn->link.data_digest;
 	u8 ours[DRBD_WIRE_MAX_DIGEST];
@@ -240,7 +239,7 @@ struct bio *drbd_integrity_receive(struct drbd_connection *conn,
 	struct bio *bio;
 	int rv;
 
-	rv = drbd_integrity_recv_digest(conn, digest);
+	rv = drbd_recv_all(conn, digest, conn->link.data_digest);
 	if (rv)
 		return ERR_PTR(rv);
 	bio = drbd_payload_receive(conn, p->kind->number,

@@ -148,10 +148,6 @@ int drbd_authenticate(struct drbd_connection *conn);
 int drbd_integrity_begin(struct drbd_connection *conn);
 int drbd_integrity_set_rx_alg(struct drbd_connection *conn, const char *name);
 void drbd_integrity_end(struct drbd_connection *conn);
-int drbd_integrity_recv_digest(struct drbd_connection *conn, u8 *digest);
-int drbd_integrity_check(struct drbd_connection *conn,
-			 const struct drbd_packet *p, struct bio *bio,
-			 u64 sector, const u8 *digest);
 struct bio *drbd_integrity_receive(struct drbd_connection *conn,
 				   const struct drbd_packet *p, u64 sector);
 int drbd_integrity_digest_tx(struct drbd_connection *conn, struct bio *bio,
@@ -185,6 +181,6 @@ unsigned int drbd_payload_send_flags(struct bio *bio);
 bool drbd_payload_equal(struct bio *a, struct bio *b, u32 bytes);
 void drbd_payload_free(struct bio *bio);
 void drbd_payload_submit(struct drbd_device *dev, enum drbd_fault fault,
-			 struct bio *bio);
+			 struct bio *bio, bool async);
 
 #endif

@@ -264,10 +264,9 @@ static void drbd_payload_fail(void *arg)
  * device still has the pages. drbd_payload_free() is safe even then.
  */
 void drbd_payload_submit(struct drbd_device *dev, enum drbd_fault fault,
-			 struct bio *bio)
+			 struct bio *bio, bool async)
 {
 	struct drbd_payload *payload = to_payload(bio);
-	u32 minor = dev->minor;
 
 	payload->backing = dev->backing;
 	/* Cannot fail: there is no integrity or crypto context to clone. */
@@ -276,10 +275,7 @@ void drbd_payload_submit(struct drbd_device *dev, enum drbd_fault fault,
 	refcount_inc(&payload->refs);
 	if (drbd_tracked_io_begin(payload->backing, &payload->io,
 				  drbd_payload_fail, bio)) {
-		if (payload->clone.bi_iter.bi_size)
-			drbd_submit(minor, fault, &payload->clone);
-		else
-			submit_bio_noacct(&payload->clone);
+		drbd_submit(payload->backing, fault, &payload->clone, async);
 		return;
 	}
 	bio_uninit(&payload->clone);

@@ -112,6 +112,23 @@ void drbd_conn_lost(struct drbd_connection *conn, enum drbd_cstate why)
 	drbd_change_end(&chg);
 }
 
+/* Give the peer ping-timeout from now on. Returns that, in jiffies. */
+static unsigned long drbd_ping_set_deadline(struct drbd_connection *conn)
+{
+	unsigned long ticks =
+		msecs_to_jiffies(100 * READ_ONCE(conn->conf.ping_timeo));
+
+	WRITE_ONCE(conn->ping_until, jiffies + ticks);
+	return ticks;
+}
+
+/* With 8.4, data is a sign of life: P_PING_ACK may queue behind it. */
+static void drbd_recv_progress(struct drbd_connection *conn)
+{
+	if (drbd_conn_is_84(conn))
+		drbd_ping_set_deadline(conn);
+}
+
 /* Consume up to @len bytes of the read-ahead; returns where they are. */
 static const u8 *drbd_read_ahead_take(struct drbd_read_ahead *ra, size_t *len)
 {
@@ -162,6 +179,8 @@ int drbd_recv_all(struct drbd_connection *conn, void *buf, size_t len)
 		rv = drbd_transport_recv(conn->transport, &to, !ra->more);
 		if (rv <= 0 && (rv != -EAGAIN || !ra->more))
 			return drbd_recv_error(conn, rv);
+		if (rv > 0)
+			drbd_recv_progress(conn);
 		ra->more = !iov_iter_count(&to);
 	} while (iov_iter_count(&to) > sizeof(ra->buf));
 	ra->pos = 0;
@@ -182,6 +201,7 @@ int drbd_recv_iter(struct drbd_connection *conn, struct iov_iter *to)
 		rv = drbd_transport_recv(conn->transport, to, true);
 		if (rv <= 0)
 			return drbd_recv_error(conn, rv);
+		drbd_recv_progress(conn);
 	}
 	return 0;
 }
@@ -236,16 +256,6 @@ static int drbd_recv_magic(struct drbd_connection *conn, void *buf)
 	return rv ?: drbd_recv_all(conn, buf + 1, DRBD_WIRE_MAGIC_SIZE - 1);
 }
 
-/* Give the peer ping-timeout from now on. Returns that, in jiffies. */
-static unsigned long drbd_ping_set_deadline(struct drbd_connection *conn)
-{
-	unsigned long ticks =
-		msecs_to_jiffies(100 * READ_ONCE(conn->conf.ping_timeo));
-
-	WRITE_ONCE(conn->ping_until, jiffies + ticks);
-	return ticks;
-}
-
 static int drbd_recv_header(struct drbd_connection *conn,
 			    struct drbd_wire_header *head)
 {
@@ -269,9 +279,7 @@ static int drbd_recv_header(struct drbd_connection *conn,
 	if (drbd_wire_header_decode(buf, size, conn->link.version,
 				    DRBD_WIRE_DATA, head, &err) < 0)
 		return drbd_bad_packet(conn, &err);
-	/* With 8.4, data is a sign of life: P_PING_ACK may queue behind it. */
-	if (drbd_conn_is_84(conn))
-		drbd_ping_set_deadline(conn);
+	drbd_recv_progress(conn);
 	return 0;
 }
 

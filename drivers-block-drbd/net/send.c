@@ -534,15 +534,20 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 	bool crashed = sd->old.crashed_primary ||
 		       (connecting && dev->crash_owed & peer &&
 			drbd_oos_from_writes(dev, node));
+	/* We attach, and a Primary already relies on the data of this peer. */
+	bool in_use = sd->old.disk == DRBD_D_NEGOTIATING &&
+		      pd->state.disk == DRBD_D_UP_TO_DATE &&
+		      (st->s.weak || !drbd_device_is_stable(dev));
 	/*
 	 * With protocols A and B, CRASHED_PRIMARY makes us the source whatever
-	 * the disk states are. So a disk that was not UpToDate sends
-	 * PRIMARY_LOST_QUORUM instead, which a better disk state overrides.
+	 * the disk states are. So a disk that was not UpToDate, or that comes
+	 * too late, sends PRIMARY_LOST_QUORUM instead, which a better disk
+	 * state overrides.
 	 */
 	bool yields = crashed &&
 		      (connecting || attach ||
 		       pd->state.disk <= DRBD_D_NEGOTIATING) &&
-		      !(sd->md_flags & DRBD_MDF_WAS_UP_TO_DATE) &&
+		      (in_use || !(sd->md_flags & DRBD_MDF_WAS_UP_TO_DATE)) &&
 		      drbd_crash_outranks_disks(conn);
 	/* discard-my-data is not meant for data that has arrived since. */
 	bool replaced = pd->discard_uuid && sd->old.disk > DRBD_D_INCONSISTENT &&

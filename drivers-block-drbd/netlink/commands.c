@@ -326,26 +326,27 @@ static int drbd_adm_primary(struct drbd_cmd *cmd, bool force)
 	return admin.err ?: do_set_role(cmd, true, force);
 }
 
-static int drbd_adm_secondary(struct drbd_cmd *cmd, bool force)
+static int do_secondary(struct drbd_cmd *cmd, bool force)
 {
 	CLASS(drbd_admin, admin)(cmd, cmd->resource);
 
 	return admin.err ?: do_set_role(cmd, false, force);
 }
 
-/* Thaw the file systems, unless a suspend-io is in effect. */
+/* Thaw the file systems, unless suspend-io would block their I/O. */
 static void thaw_devices(struct drbd_resource *res)
 {
 	struct drbd_device *dev;
 
 	lockdep_assert_held(&res->freeze);
 	scoped_guard(spinlock_irq, &res->st.lock) {
-		if (res->st.s.old.susp_user)
+		if (res->st.s.old.susp_user && !res->st.s.old.fail_io)
 			return;
 	}
 	drbd_for_each_device(res, dev) {
-		if (test_and_clear_bit(0, &dev->frozen))
-			bdev_thaw(dev->disk->part0);
+		if (test_and_clear_bit(0, &dev->frozen) &&
+		    bdev_thaw(dev->disk->part0))
+			set_bit(0, &dev->frozen);	/* still counted */
 	}
 }
 
@@ -357,25 +358,20 @@ static void thaw_devices(struct drbd_resource *res)
 static int freeze_devices(struct drbd_cmd *cmd, struct drbd_resource *res)
 {
 	struct drbd_device *dev;
-	bool suspended;
 	int err;
 
 	/* With I/O already suspended, the flush would block. */
-	spin_lock_irq(&res->st.lock);
-	suspended = drbd_state_suspended(&res->st.s, DRBD_OLD);
-	spin_unlock_irq(&res->st.lock);
-	if (suspended)
-		return DRBD_NO_ERROR;
+	scoped_guard(spinlock_irq, &res->st.lock) {
+		if (drbd_state_suspended(&res->st.s, DRBD_OLD))
+			return DRBD_NO_ERROR;
+	}
 	drbd_for_each_device(res, dev) {
 		if (test_bit(0, &dev->frozen))
 			continue;
 		err = bdev_freeze(dev->disk->part0);
 		if (!err) {
 			set_bit(0, &dev->frozen);
-			/*
-			 * Either delete_device() sees the bit, or we see that
-			 * the device is being deleted.
-			 */
+			/* Pairs with test_and_clear_bit() in delete_device(). */
 			smp_mb__after_atomic();
 			if (READ_ONCE(dev->unregistered) &&
 			    test_and_clear_bit(0, &dev->frozen))
@@ -413,14 +409,12 @@ static bool drbd_app_io_drained(struct drbd_resource *res, bool flush_to_peers)
 	unsigned long i;
 	bool drained = true;
 
-	spin_lock_irq(&res->st.lock);
+	guard(spinlock_irq)(&res->st.lock);
 	xa_for_each(&res->devices, i, dev)
 		drained &= !drbd_device_in_flight(dev) &&
 			 !(flush_to_peers && drbd_barrier_ack_pending(dev));
-	drained |= !v->susp_user || v->susp_nod || v->susp_quorum ||
-		 v->susp_uuid || drbd_state_susp_fen(&res->st.s, DRBD_OLD);
-	spin_unlock_irq(&res->st.lock);
-	return drained;
+	return drained || !v->susp_user || v->susp_nod || v->susp_quorum ||
+	       v->susp_uuid || drbd_state_susp_fen(&res->st.s, DRBD_OLD);
 }
 
 static int drbd_adm_suspend_io(struct drbd_cmd *cmd, bool freeze,
@@ -463,12 +457,9 @@ static int do_resume_io(struct drbd_cmd *cmd, struct drbd_resource *res)
 	return drbd_cmd_change_end(cmd, &chg);
 }
 
-static int drbd_adm_resume_io(struct drbd_cmd *cmd)
+/* Not under res->admin: thawing writes, which may still block. */
+static int thaw_on_success(struct drbd_resource *res, int rv)
 {
-	struct drbd_resource *res = cmd->device->res;
-	int rv = do_resume_io(cmd, res);
-
-	/* Not under res->admin: thawing writes, which may still block. */
 	if (!drbd_cmd_succeeded(rv))
 		return rv;
 	if (mutex_lock_interruptible(&res->freeze))
@@ -476,6 +467,19 @@ static int drbd_adm_resume_io(struct drbd_cmd *cmd)
 	thaw_devices(res);
 	mutex_unlock(&res->freeze);
 	return rv;
+}
+
+static int drbd_adm_resume_io(struct drbd_cmd *cmd)
+{
+	return thaw_on_success(cmd->device->res,
+			       do_resume_io(cmd, cmd->device->res));
+}
+
+static int drbd_adm_secondary(struct drbd_cmd *cmd, bool force)
+{
+	int rv = do_secondary(cmd, force);
+
+	return force ? thaw_on_success(cmd->resource, rv) : rv;
 }
 
 /* Connected peers did not learn of this volume in the handshake. */
@@ -612,13 +616,18 @@ static int delete_device(struct drbd_cmd *cmd, struct drbd_device *dev)
 		.cause = drbd_cmd_cause(res, "del-minor"),
 	};
 	int rv = drbd_begin_delete_device(cmd, dev);
+	struct drbd_connection *conn;
 
 	if (rv != DRBD_NO_ERROR)
 		return rv;
 	if (test_and_clear_bit(0, &dev->frozen))
 		bdev_thaw(dev->disk->part0);
 	down(&res->change);
-	drbd_change_cluster(res, &own);
+	/* Too late to back out, so let the peers find out in a handshake. */
+	if (drbd_change_cluster(res, &own) == DRBD_SS_INTERRUPTED) {
+		drbd_for_each_connection(res, conn)
+			drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+	}
 	up(&res->change);
 	drbd_states_flush(&res->st);
 	drbd_device_stop(dev);

@@ -609,6 +609,7 @@ static int drbd_v1_new_resource(struct drbd_v1_request *v1)
 		rv = drbd_v1_resolve(v1, DRBD_NL_NEED_RESOURCE);
 	if (rv != DRBD_NO_ERROR)
 		return rv;
+	WRITE_ONCE(cmd->resource->tools_84, true);
 	rv = drbd_v1_add_peer(v1);
 	/* Undo, unless a concurrent request has added the peer for us. */
 	if (rv != DRBD_NO_ERROR &&

@@ -8,6 +8,7 @@
 #include <linux/in6.h>
 #include <linux/kthread.h>
 #include <linux/module.h>
+#include <linux/sched/mm.h>
 #include <linux/sched/signal.h>
 #include <linux/slab.h>
 #include <linux/sprintf.h>
@@ -535,10 +536,14 @@ static int drbd_nl_complete_parms(struct drbd_nl_request *req)
 static int drbd_cmd_thread(void *data)
 {
 	struct drbd_nl_request *req = data;
+	unsigned int noio;
 
 	allow_kernel_signal(SIGINT);
 	complete(&req->started);
+	/* Reclaim must not wait for I/O that only a command can resume. */
+	noio = memalloc_noio_save();
 	req->result = req->fn(&req->cmd, req->arg);
+	memalloc_noio_restore(noio);
 	put_net(req->cmd.net);
 	complete(&req->done);
 	drbd_nl_request_free(req);

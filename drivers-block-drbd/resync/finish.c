@@ -1141,7 +1141,8 @@ static bool drbd_in_sync_credible(struct drbd_peer_device *from,
 {
 	/* The sender may not know of our resync with that disk. */
 	if (pd->resync.copied_old_data &&
-	    pd->dev->synced & drbd_node_mask(pd->conn->node_id))
+	    (pd->resync.crashed_source ||
+	     pd->dev->synced & drbd_node_mask(pd->conn->node_id)))
 		return false;
 
 	switch (drbd_pd_repl(pd)) {

@@ -359,7 +359,8 @@ static void drbd_resync_stop(struct drbd_peer_device *pd)
 	r->end_seen = false;
 	r->was_source = false;
 	/* P_PEERS_IN_SYNC can name the peer while it is away, too. */
-	if (!(pd->dev->synced & drbd_node_mask(pd->conn->node_id)))
+	if (!r->crashed_source &&
+	    !(pd->dev->synced & drbd_node_mask(pd->conn->node_id)))
 		r->copied_old_data = false;
 	r->again = 0;
 	r->rx_open = false;

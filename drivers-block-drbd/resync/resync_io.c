@@ -443,6 +443,8 @@ bool drbd_rs_submit(struct drbd_rs *rs, blk_opf_t opf, bio_end_io_t *done)
 	/* A misaligned bio would fail, and look like a disk error. */
 	if (!IS_ALIGNED(rs->iv.first << SECTOR_SHIFT | rs->bytes,
 			bdev_logical_block_size(drbd_data_bdev(dev->backing)))) {
+		drbd_err_ratelimited(rs->pd, "resync or verify request %llus +%u is misaligned\n",
+				     rs->iv.first, rs->bytes);
 		drbd_put_ldev(dev);
 		return false;
 	}
@@ -456,7 +458,7 @@ bool drbd_rs_submit(struct drbd_rs *rs, blk_opf_t opf, bio_end_io_t *done)
 	drbd_payload_submit(dev,
 			    op_is_write(opf) ? DRBD_FAULT_RESYNC_WRITE :
 			    DRBD_FAULT_RESYNC_READ,
-			    bio);
+			    bio, true);
 	return true;
 }
 

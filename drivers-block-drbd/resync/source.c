@@ -375,6 +375,12 @@ int drbd_rs_got_request(struct drbd_connection *conn,
 	if (!rs)
 		return 0;
 	spin_lock_irq(&res->st.lock);
+	/* The volume is being deleted, and nothing would wait for @rs. */
+	if (pd->resync.gone) {
+		spin_unlock_irq(&res->st.lock);
+		drbd_rs_free_unused(rs);
+		return 0;
+	}
 	drbd_rs_add(rs, pd, DRBD_INTERVAL_RESYNC_READ, b->sector, b->blksize,
 		    b->block_id);
 	pd->resync.requested = true;

@@ -540,10 +540,8 @@ void drbd_resync_stop_being_source(struct drbd_peer_device *pd)
 		other = drbd_device_peer(dev, st->s.conn[i].node_id);
 		if (!other)
 			continue;
-		/* A crashed Primary that attaches late only claims its bits. */
 		if (other != pd &&
-		    (other->resync.was_source || other->resync.crashed_source ||
-		     other->uuids.flags & DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM))
+		    (other->resync.was_source || other->resync.crashed_source))
 			other->resync.copied_old_data = true;
 		other->resync.was_source = false;
 	}

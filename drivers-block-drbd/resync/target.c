@@ -1035,7 +1035,7 @@ static void drbd_rs_discard_work(struct drbd_rs *first)
 	if (!drbd_tracked_io_begin(backing, &io, drbd_rs_discard_timeout,
 				   first))
 		return;
-	err = drbd_issue_discard(bdev, sector, bytes, flags);
+	err = drbd_issue_discard(bdev, sector, bytes, flags, true);
 	/* After a timeout, @dev may be gone. */
 	if (!drbd_tracked_io_end(backing, &io))
 		return;

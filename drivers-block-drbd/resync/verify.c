@@ -661,6 +661,11 @@ int drbd_ov_got_request(struct drbd_connection *conn,
 	if (!rs)
 		return 0;
 	guard(spinlock_irq)(&conn->res->st.lock);
+	/* The volume is being deleted, and nothing would wait for @rs. */
+	if (pd->resync.gone) {
+		drbd_rs_free_unused(rs);
+		return 0;
+	}
 	disk = drbd_req_disk(pd->dev);
 	drbd_rs_add(rs, pd, DRBD_INTERVAL_VERIFY, b->sector, b->blksize,
 		    b->block_id);

@@ -149,6 +149,7 @@ struct drbd_read_counters {
  * @local_bios: application bios in flight on the backing device
  * @al_writes: activity log transactions written [S]
  * @ready: writes that no longer wait for a conflicting request [S]
+ * @plugs: number of plug callbacks that refer to the device
  * @deferred: lockless stack of bios that are left to @ready_work
  * @gathering: batches for which unplugged writes still go to @deferred
  * @ready_work: starts the bios that could not be started at once
@@ -287,6 +288,7 @@ struct drbd_device {
 	atomic_t local_bios;
 	u64 al_writes;
 	struct list_head ready;
+	atomic_t plugs;
 	struct bio *deferred;
 	unsigned int gathering;
 	struct work_struct ready_work;

@@ -191,7 +191,7 @@ struct drbd_sb {
 	u32 la_peer_max_bio_size;
 	s32 node_id;		/* local node id, or -1 if not yet known */
 	struct drbd_md_layout layout;
-	/* indexed by node id; the local node's entry is unused */
+	/* indexed by node id; for the local one, see drbd_sb_record_bitmap() */
 	struct drbd_sb_peer peers[DRBD_NODES];
 	/* previous UUIDs, newest first, padded with 0 */
 	u64 history[DRBD_HISTORY_UUIDS];

@@ -110,6 +110,7 @@ struct drbd_debugfs {
  * @announced: between its create and destroy events; protected by @notify
  * @going_down: "down" is in progress, opens fail
  * @explicit_primary: promoted by an admin command, not by auto-promote
+ * @tools_84: created through version 1, so its helper is drbdadm-84
  * @try_up_to_date: a Primary was lost; promotion waits until it is decided
  *   whether our disks become UpToDate again
  * @awaited_helper: the last call of drbd_helper_call_bounded(), until it ends
@@ -130,6 +131,7 @@ struct drbd_debugfs {
  * @cluster: two-phase commit state
  * @log: the transfer log, in submission order
  * @writes: the writes in @log
+ * @nr_settled: number of @writes that only wait for a sender
  * @flushes: empty flushes that wait for barrier acks, oldest first
  * @requests: all application requests, hashed by id
  * @walk: cursor of drbd_req_walk()
@@ -174,6 +176,7 @@ struct drbd_resource {
 	bool announced;
 	bool going_down;
 	bool explicit_primary;
+	bool tools_84;
 	bool try_up_to_date;
 	struct drbd_helper_call *awaited_helper;
 	atomic_t helpers;
@@ -190,6 +193,7 @@ struct drbd_resource {
 	struct drbd_cluster cluster;
 	struct list_head log;
 	struct list_head writes;
+	unsigned int nr_settled;
 	struct list_head flushes;
 	DECLARE_HASHTABLE(requests, 10);
 	struct drbd_req *walk;
@@ -228,6 +232,7 @@ void drbd_workqueues_exit(void);
 extern struct workqueue_struct *drbd_wq;
 extern struct workqueue_struct *drbd_ping_wq;
 extern struct workqueue_struct *drbd_ack_wq;
+extern struct workqueue_struct *drbd_bio_wq;
 extern struct workqueue_struct *drbd_disk_wq;
 extern struct workqueue_struct *drbd_twopc_wq;
 extern struct workqueue_struct *drbd_wait_wq;

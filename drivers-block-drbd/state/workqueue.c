@@ -17,6 +17,7 @@
 struct workqueue_struct *drbd_wq;
 struct workqueue_struct *drbd_ping_wq;
 struct workqueue_struct *drbd_ack_wq;
+struct workqueue_struct *drbd_bio_wq;
 struct workqueue_struct *drbd_disk_wq;
 struct workqueue_struct *drbd_twopc_wq;
 struct workqueue_struct *drbd_wait_wq;
@@ -40,6 +41,8 @@ static const struct {
 	{ &drbd_ping_wq, "drbd_ping", WQ_MEM_RECLAIM | WQ_HIGHPRI },
 	/* the control socket */
 	{ &drbd_ack_wq, "drbd_ack", WQ_MEM_RECLAIM | WQ_PERCPU },
+	/* submit_bio() */
+	{ &drbd_bio_wq, "drbd_bio", WQ_MEM_RECLAIM },
 	/* the backing device */
 	{ &drbd_disk_wq, "drbd_disk", WQ_MEM_RECLAIM },
 	/* &drbd_cluster.mutex, held across sends and metadata writes */

@@ -43,11 +43,31 @@ static void drbd_tcp_abort(struct drbd_transport *t)
 	drbd_tcp_event(tcp);
 }
 
+/*
+ * Closing a socket does not recall the packets that a qdisc or NIC has queued.
+ * They refer to the pages of writes, which the caller is about to complete, and
+ * the peer would store whatever those hold by then. So wait for these packets,
+ * unless the NIC is stuck.
+ */
+static void drbd_tcp_free_data_sock(struct drbd_tcp_sock *s)
+{
+	struct sock *sk = s->sock->sk;
+	struct tcp_sock *tp = tcp_sk(sk);
+	/* The FIN counts as one byte. */
+	bool unacked = READ_ONCE(tp->write_seq) - READ_ONCE(tp->snd_una) > 1;
+	unsigned long end = jiffies + HZ;
+
+	sock_hold(sk);
+	drbd_tcp_sock_free(s);
+	while (unacked && sk_wmem_alloc_get(sk) && time_before(jiffies, end))
+		fsleep(USEC_PER_MSEC);
+	sock_put(sk);
+}
+
 static void drbd_tcp_close(struct drbd_transport *t, long linger)
 {
 	struct drbd_tcp_sock *s[DRBD_STREAMS] = {};
 	struct drbd_tcp *tcp = drbd_tcp(t);
-	int i;
 
 	drbd_tcp_swap_streams(tcp, s);
 	/*
@@ -56,8 +76,9 @@ static void drbd_tcp_close(struct drbd_transport *t, long linger)
 	 */
 	mutex_unlock(&t->path_lock);
 	drbd_tcp_drain(s[DRBD_DATA_STREAM], linger);
-	for (i = 0; i < DRBD_STREAMS; i++)
-		drbd_tcp_sock_free(s[i]);
+	if (s[DRBD_DATA_STREAM])
+		drbd_tcp_free_data_sock(s[DRBD_DATA_STREAM]);
+	drbd_tcp_sock_free(s[DRBD_CONTROL_STREAM]);
 	mutex_lock(&t->path_lock);
 	if (tcp->path) {
 		drbd_transport_set_established(&tcp->path->path, false);
@@ -121,6 +142,15 @@ static int drbd_tcp_set_conf(struct drbd_transport *t,
 	return 0;
 }
 
+/*
+ * TCP reports a timeout as the last ICMP error that it has seen. To the rest of
+ * the driver, -ECONNREFUSED means that it must not reconnect.
+ */
+static int drbd_tcp_result(int n)
+{
+	return n == -ECONNREFUSED ? -ETIMEDOUT : n;
+}
+
 static int drbd_tcp_recv(struct drbd_transport *t, struct iov_iter *to,
 			 bool wait)
 {
@@ -143,7 +173,7 @@ static int drbd_tcp_recv(struct drbd_transport *t, struct iov_iter *to,
 		iov_iter_advance(to, n);
 	else if (drbd_transport_aborted(t))
 		n = -ECANCELED;
-	return n;
+	return drbd_tcp_result(n);
 }
 
 static bool drbd_tcp_send_broken(struct drbd_tcp_sock *s)
@@ -222,7 +252,7 @@ static int drbd_tcp_send_some(struct drbd_tcp_sock *s, struct msghdr *msg)
 				      sock_sendmsg(s->sock, msg);
 
 	memalloc_noreclaim_restore(noreclaim);
-	return n;
+	return drbd_tcp_result(n);
 }
 
 static int drbd_tcp_send(struct drbd_transport *t, enum drbd_stream stream,

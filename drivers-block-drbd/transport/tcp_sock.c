@@ -364,9 +364,14 @@ void drbd_tcp_set_sockopts(struct drbd_tcp_sock *s, enum drbd_stream stream)
 {
 	struct sock *sk = s->sock->sk;
 
+	/*
+	 * Open-code sk_set_memalloc(): the key must not be changed under the
+	 * socket lock, but sk_allocation must, as kTLS swaps it in softirq.
+	 */
+	static_branch_inc(&memalloc_socks_key);
 	lock_sock(sk);
-	/* sk_set_memalloc() only adds to these flags. */
-	sk->sk_allocation = GFP_NOIO;
+	sock_set_flag(sk, SOCK_MEMALLOC);
+	sk->sk_allocation = GFP_NOIO | __GFP_MEMALLOC;
 	sk->sk_use_task_frag = false;
 	/*
 	 * With the tcp_notsent_lowat sysctl, a send could wait for the peer in
@@ -374,7 +379,6 @@ void drbd_tcp_set_sockopts(struct drbd_tcp_sock *s, enum drbd_stream stream)
 	 */
 	WRITE_ONCE(tcp_sk(sk)->notsent_lowat, UINT_MAX);
 	release_sock(sk);
-	sk_set_memalloc(sk);
 	sock_set_reuseaddr(sk);
 	tcp_sock_set_nodelay(sk);
 	if (stream == DRBD_CONTROL_STREAM) {

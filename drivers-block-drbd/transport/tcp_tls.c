@@ -52,6 +52,7 @@ int drbd_tls_recvmsg(struct drbd_tcp_sock *s, const struct iov_iter *to,
 		struct cmsghdr hdr;
 		u8 space[CMSG_SPACE(sizeof(u8))];
 	} cmsg;
+	int reset = 0;
 
 	for (;;) {
 		struct msghdr msg = {
@@ -63,8 +64,16 @@ int drbd_tls_recvmsg(struct drbd_tcp_sock *s, const struct iov_iter *to,
 
 		memset(&cmsg, 0, sizeof(cmsg));
 		n = sock_recvmsg(s->sock, &msg, flags);
+		/*
+		 * Unlike TCP, kTLS reports a reset ahead of queued data that it
+		 * has not parsed yet. That clears the error, so try once more.
+		 */
+		if (!reset && (n == -EPIPE || n == -ECONNRESET)) {
+			reset = n;
+			continue;
+		}
 		if (n <= 0)
-			return n;
+			return reset ?: n;
 
 		switch (tls_get_record_type(s->sock->sk, &cmsg.hdr)) {
 		case 0:

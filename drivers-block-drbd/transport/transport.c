@@ -473,7 +473,7 @@ static bool drbd_transport_may_splice(struct bio *bio)
 	struct bio_vec bv;
 
 	bio_for_each_bvec(bv, bio, iter)
-		if (!sendpages_ok(bv.bv_page, bv.bv_len, bv.bv_offset))
+		if (!drbd_bvec_may_splice(&bv))
 			return false;
 	return true;
 }

@@ -35,9 +35,11 @@
 #ifndef DRBD_TRANSPORT_H
 #define DRBD_TRANSPORT_H
 
+#include <linux/bvec.h>
 #include <linux/kref.h>
 #include <linux/list.h>
 #include <linux/mutex.h>
+#include <linux/net.h>
 #include <linux/printk.h>
 #include <linux/ratelimit.h>
 #include <linux/rcupdate.h>
@@ -293,6 +295,14 @@ void drbd_transport_hint(struct drbd_transport *t, enum drbd_stream stream,
 			 enum drbd_hint hint);
 void drbd_transport_stats(struct drbd_transport *t, enum drbd_stream stream,
 			  struct drbd_transport_stats *stats);
+
+/* sendpages_ok() counts the length from the start of the first page. */
+static inline bool drbd_bvec_may_splice(const struct bio_vec *bv)
+{
+	return sendpages_ok(bv->bv_page,
+			    offset_in_page(bv->bv_offset) + bv->bv_len,
+			    bv->bv_offset);
+}
 
 /* Take the send lock. Hold it across all pieces of a packet. */
 static inline void drbd_transport_send_begin(struct drbd_transport *t,

@@ -38,7 +38,6 @@
 #undef __CONCAT
 
 /* Names that mean something else in the C library */
-#define sigprocmask	kernel_sigprocmask
 #define snprintf	kernel_snprintf
 #define timer_delete	kernel_timer_delete
 #define tm		kernel_tm

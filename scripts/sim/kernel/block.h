@@ -28,4 +28,10 @@ struct super_block {
 
 #include <linux/blkdev.h>
 
+#define __fput_sync	bdev_fput
+/* There is no page cache. */
+#define sync_blockdev(bdev)		might_sleep()
+#define invalidate_bdev(bdev)		might_sleep()
+#define unmap_mapping_range(...)	might_sleep()
+
 #endif

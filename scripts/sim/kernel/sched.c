@@ -509,15 +509,6 @@ void sim_thread_kill(struct task_struct *task)
 	wake_task(task, TASK_INTERRUPTIBLE | TASK_WAKEKILL);
 }
 
-int sigprocmask(int how, const sigset_t *set, sigset_t *old)
-{
-	WARN_ON(how != SIG_SETMASK);
-	if (old)
-		(current->signals_blocked ? sigfillset : sigemptyset)(old);
-	current->signals_blocked = sigismember(set, SIGKILL);
-	return 0;
-}
-
 static void __noreturn run_thread(void)
 {
 	struct task_struct *task = current;

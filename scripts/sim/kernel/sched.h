@@ -106,7 +106,7 @@ struct task_struct {
 	bool sleeping;			/* in schedule() */
 	bool idle;			/* not worth showing */
 	bool done, should_stop;
-	bool signal, signals_blocked;
+	bool signal;
 	struct sim_waiters joiners;
 	struct sim_event timeout;
 
@@ -176,7 +176,7 @@ void put_task_struct(struct task_struct *task);
 /* There is one signal. It is fatal, yet it can be blocked. */
 static inline bool signal_pending(const struct task_struct *task)
 {
-	return (task->signal && !task->signals_blocked) || task->should_stop;
+	return task->signal || task->should_stop;
 }
 
 static inline bool signal_pending_state(unsigned int state,
@@ -188,7 +188,10 @@ static inline bool signal_pending_state(unsigned int state,
 
 #define fatal_signal_pending	signal_pending
 #define flush_signals(task)	((void)((task)->signal = false))
-int sigprocmask(int how, const sigset_t *set, sigset_t *old);
+/* The only signal is SIGKILL, which the driver never blocks. */
+#define siginitsetinv(set, mask)	((void)(set))
+#define sigprocmask(how, set, old)	((void)(set))
+#define set_thread_flag(flag)		do { } while (0)
 
 /* To the driver there is one CPU, on which all threads run in parallel. */
 #define NR_CPUS			1
