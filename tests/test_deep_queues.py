@@ -4,6 +4,8 @@ import time
 
 from test_congestion import slow
 from test_control_plane import bring_up, established, finish, long, skip_initial_sync, view, wait_view
+from test_full_activity_log import SCATTER, SLOTS, losses
+from test_full_activity_log import bring_up as bring_up_logs
 from test_large_bitmap import GIB, table
 
 from drbdlab import MIB, Resource
@@ -75,4 +77,50 @@ def test_slow_bitmap_bounds_the_transfer_log(cluster):
     assert writes < 70000
     slow(lab[0])
     writing.check(120)
+    finish(lab, resource)
+
+
+@long
+def test_resync_does_not_starve_another_volume(cluster):
+    """The resync of volume 1 fills the link for a minute."""
+    lab, resource = bring_up(cluster, nodes=2, disks=(20 * MIB, 64 * MIB),
+                             volumes=((0, "/dev/vda"), (1, "/dev/vdb")),
+                             disk={"c-plan-ahead": "0", "resync-rate": "40M"}, net={"sndbuf-size": "128k"})
+    skip_initial_sync(lab, resource)
+    resource.primary(lab[0])
+    slow(lab[0], "8mbit")
+    lab[1].sh("drbdadm invalidate r0/1")
+    wait_view(resource, lab[0], lambda v: v[2][lab[1].name][2][1] == "SyncSource", "no resync")
+    time.sleep(2)
+    lab[0].sh(f"{FIO} --rw=write --size=4k")
+    assert view(resource, lab[0])[2][lab[1].name][2][1] == "SyncSource"
+    slow(lab[0])
+    finish(lab, resource)
+
+
+@long
+def test_many_reads_keep_the_only_disk(cluster):
+    """Twelve seconds of replies, with a limit of six."""
+    lab, resource = bring_up_logs(cluster, (SLOTS, None), {"ko-count": "1", "sndbuf-size": "128k"})
+    resource.primary(lab[1])
+    slow(lab[0], "8mbit")
+    lab[1].sh(f"{FIO} --rw=read --bs=128k --size=12M --iodepth=96", 60)
+    assert not losses(lab[1])
+    slow(lab[0])
+    finish(lab, resource)
+
+
+@long
+def test_own_slow_disk_keeps_the_peer(cluster):
+    """Without peer acks, the smaller activity log of the peer fills up."""
+    lab, resource = bring_up_logs(cluster, (1237, SLOTS), {"ko-count": "1"})
+    resource.primary(lab[0])
+    write = f"{SCATTER} --do_verify=0 --direct=1 --ioengine=libaio --iodepth=200"
+    lab[0].sh(write)
+    lab[0].sh("dmsetup suspend --nolockfs sparse")
+    load = lab[0].spawn(write)
+    time.sleep(12)
+    lab[0].sh("dmsetup resume sparse")
+    load.check(60)
+    assert not losses(lab[0])
     finish(lab, resource)

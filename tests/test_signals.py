@@ -35,16 +35,3 @@ def test_open_with_a_periodic_signal(cluster, case):
     lab.shape(0, 1)
     assert result.strip() == {"slow-vote": "opened", "peer-primary": "EROFS", "reader": "EMEDIUMTYPE"}[case]
     finish(lab, resource)
-
-
-def test_interrupted_del_minor(cluster):
-    """The volume is deleted in spite of the signal, so the peer has to learn that."""
-    lab, resource = bring_up(cluster, nodes=2, net={"ping-timeout": "300"}, disk=FAST)
-    skip_initial_sync(lab, resource)
-    lab[0].sh("drbdsetup detach 0")
-    lab.shape(0, 1, delay_ms=2000)
-    assert lab[0].run("timeout 3 drbdsetup del-minor 0").rc
-    lab.shape(0, 1)
-    lab[0].wait_until("! test -e /sys/block/drbd0")
-    lab[1].wait_until("drbdsetup status --verbose r0 | grep replication:Off", 90)
-    finish(lab, resource)

@@ -86,3 +86,18 @@ def test_buffer_is_reused_after_a_disconnect(cluster):
     lab[0].sh("tc qdisc del dev eth0 root")
     assert lab[1].sh("dd if=/dev/vda bs=8k count=1 iflag=direct").count("good") == 2048
     finish(lab, resource)
+
+
+def test_freeze_after_an_emergency_thaw(cluster):
+    """SysRq-j has undone the first freeze. The next suspend-io must freeze again."""
+    lab, resource = frozen(cluster)
+    node = lab[0]
+    node.sh("echo j >/proc/sysrq-trigger")
+    node.wait_until("grep -qs thaw_super /proc/[0-9]*/stack")
+    node.sh("drbdsetup resume-io 0")
+    node.wait_until("dmesg | grep 'Emergency Thaw complete'")
+    node.sh("echo after-the-thaw >/mnt/file && drbdsetup suspend-io 0")
+    lost = node.run("dd if=/dev/vda bs=1M count=4 iflag=direct | grep -ac after-the-thaw").rc
+    node.sh("drbdsetup resume-io 0 && umount /mnt")
+    assert not lost
+    finish(lab, resource)

@@ -418,12 +418,10 @@ static void drbd_attach_install_backing(struct drbd_attach_ctx *a)
 	struct drbd_device *dev = a->dev;
 	struct drbd_states *st = &dev->res->st;
 	struct drbd_state_dev *sd;
-	bool had_disk;
 	int d, i;
 
 	reinit_completion(&dev->local_idle);
 	spin_lock_irq(&st->lock);
-	had_disk = dev->uuids.current_uuid;
 	dev->backing = a->backing;
 	dev->backing->interruptible = false;
 	dev->attaching = NULL;
@@ -467,7 +465,7 @@ static void drbd_attach_install_backing(struct drbd_attach_ctx *a)
 	 * for a crash. If there really was one, the blocks are marked all the
 	 * same, and are resynced from here.
 	 */
-	if (dev->sb.flags & DRBD_MDF_CRASHED_PRIMARY && !had_disk &&
+	if (dev->sb.flags & DRBD_MDF_CRASHED_PRIMARY && !dev->was_attached &&
 	    st->s.old.role != DRBD_ROLE_PRIMARY) {
 		sd->old.crashed_primary = true;
 		dev->crash_owed = ~0ULL;
@@ -886,21 +884,31 @@ static int drbd_attach_run(struct drbd_cmd *cmd, void *arg)
 	struct drbd_device *dev = cmd->device;
 	struct drbd_attach_ctx *a = arg;
 	enum drbd_disk disk;
+	bool intentional;
 	int rv;
 
+	/* Our bios bypass the page cache; late writeback would undo them. */
+	if (!IS_ERR(a->opened) && !fatal_signal_pending(current)) {
+		sync_blockdev(drbd_data_bdev(a->opened));
+		sync_blockdev(drbd_meta_bdev(a->opened));
+	}
 	/* cmd->run() calls this directly if killed while creating a thread. */
 	if (fatal_signal_pending(current) ||
 	    mutex_lock_interruptible(&dev->res->admin)) {
 		drbd_attach_ctx_free(a);
 		return DRBD_ERR_INTR;
 	}
+	intentional = dev->conf.intentional_diskless;
 	rv = DRBD_ERR_DISK_CONFIGURED;
 	if (dev->unregistered)
 		rv = DRBD_ERR_MINOR_INVALID;
 	else if (drbd_get_disk_state(dev) == DRBD_D_DISKLESS && !dev->backing)
 		rv = drbd_attach_locked(a);
-	scoped_guard(spinlock_irq, &dev->res->st.lock)
+	scoped_guard(spinlock_irq, &dev->res->st.lock) {
 		dev->attaching = NULL;
+		if (rv != DRBD_NO_ERROR && intentional)
+			dev->conf.intentional_diskless = true;
+	}
 	/* The gendisk can be deleted once the mutex is released. */
 	if (a->backing)
 		drbd_backing_unlink(a->backing);

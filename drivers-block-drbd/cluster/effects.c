@@ -286,6 +286,7 @@ static void drbd_state_published(struct drbd_states *st)
 			continue;
 		dev->io.valid = false;
 		WRITE_ONCE(dev->direct_reads, false);
+		dev->was_attached |= sd->old.disk >= DRBD_D_INCONSISTENT;
 		dev->exposed.had_quorum |= st->s.quorum_on && sd->old.quorum;
 		if (sd->old.disk > DRBD_D_OUTDATED ||
 		    st->s.old.role == DRBD_ROLE_PRIMARY)

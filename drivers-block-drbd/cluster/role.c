@@ -383,10 +383,11 @@ static bool drbd_fence_for_promotion(struct drbd_connection *conn, bool force,
 	int tries = retry ? DRBD_ROLE_TRIES : 1;
 
 	do {
+		if (signal_pending(current))
+			break;
 		if (drbd_fence_peer(conn))
 			return true;
-	} while (--tries && !signal_pending(current) &&
-		 drbd_fence_wanted(conn, unknown));
+	} while (--tries && drbd_fence_wanted(conn, unknown));
 	return false;
 }
 
@@ -590,8 +591,11 @@ static enum drbd_rv __drbd_set_role(struct drbd_resource *res,
 			step = drbd_role_step_after_wait(role, improved);
 		}
 		unknown = step == DRBD_ROLE_FENCE_UNKNOWN;
-		if (step == DRBD_ROLE_FENCE || unknown)
+		if (step == DRBD_ROLE_FENCE || unknown) {
 			step = drbd_role_fence_peers(res, role, unknown, cmd);
+			if (signal_pending(current))
+				return DRBD_SS_INTERRUPTED;
+		}
 		switch (step) {
 		case DRBD_ROLE_DONE:
 		case DRBD_ROLE_FAIL:
@@ -621,6 +625,25 @@ static enum drbd_rv __drbd_set_role(struct drbd_resource *res,
 		if (signal_pending(current))
 			return DRBD_SS_INTERRUPTED;
 	}
+}
+
+/*
+ * A promotion that fails after fencing leaves the disk Consistent, and the next
+ * one finds no peer to fence. Let an empty transaction make it UpToDate.
+ */
+static enum drbd_rv drbd_change_role(struct drbd_resource *res,
+				     struct drbd_role_change *role,
+				     struct drbd_local_change *own,
+				     struct drbd_cmd *cmd)
+{
+	enum drbd_rv rv = __drbd_set_role(res, role, own, cmd);
+
+	if (rv < DRBD_SS_SUCCESS && role->fenced &&
+	    role->flags & DRBD_ROLE_LOCAL_UP_TO_DATE) {
+		guard(spinlock_irq)(&res->st.lock);
+		drbd_cluster_queue_empty_twopc(res);
+	}
+	return rv;
 }
 
 /* A suspended read cannot be killed, and keeps the device open. */
@@ -695,7 +718,7 @@ enum drbd_rv drbd_set_role(struct drbd_resource *res, bool primary, bool force,
 		return DRBD_SS_DEVICE_IN_USE;
 	}
 	if (primary || !force)
-		return __drbd_set_role(res, &role, &own, cmd);
+		return drbd_change_role(res, &role, &own, cmd);
 	drbd_demote_hold_requests(res, true);
 	rv = __drbd_set_role(res, &role, &own, cmd);
 	drbd_demote_hold_requests(res, false);
@@ -717,7 +740,7 @@ static enum drbd_rv drbd_set_role_auto(struct drbd_resource *res,
 
 	snprintf(cause, sizeof(cause), "%s:%d auto-%s", task->comm,
 		 task_pid_nr(task), role->primary ? "promote" : "demote");
-	rv = __drbd_set_role(res, role, &own, NULL);
+	rv = drbd_change_role(res, role, &own, NULL);
 	*refused_by = own.refused_by;
 	return rv;
 }
@@ -1231,7 +1254,8 @@ static int drbd_fence_sync_targets(struct drbd_connection *fenced,
 			if (!drbd_fence_code_ok(code, fc) ||
 			    !drbd_peer_may_sync_from(conn, fenced, round))
 				continue;
-			drbd_ping_peer(conn);
+			if (!drbd_ping_peer(conn))
+				return -EINTR;
 			if (drbd_conn_cstate(conn) == DRBD_C_CONNECTED)
 				continue;
 			rounds += !round;

@@ -46,6 +46,8 @@ void drbd_interval_set_waiting(struct drbd_device *dev,
 			       struct drbd_interval *iv, bool waiting)
 {
 	dev->intervals_waiting += waiting - iv->waiting;
+	if (iv->st.kind == DRBD_INTERVAL_VERIFY)
+		dev->verify_waiting += waiting - iv->waiting;
 	iv->waiting = waiting;
 }
 
@@ -162,6 +164,11 @@ void drbd_interval_remove(struct drbd_device *dev, struct drbd_interval *iv)
 	itree_remove(iv, &dev->intervals);
 	RB_CLEAR_NODE(&iv->rb);
 	drbd_interval_set_waiting(dev, iv, false);
+	/* Thousands may retire at once, and only a verify waits for that. */
+	if (iv->st.kind == DRBD_INTERVAL_LOCAL_WRITE && !dev->verify_waiting &&
+	    iv->st.flags & DRBD_INTERVAL_COMPLETED &&
+	    iv->st.flags & DRBD_INTERVAL_BACKING_COMPLETED)
+		return;
 	drbd_interval_wake_waiters(dev, iv->first, iv->last);
 }
 

@@ -657,6 +657,10 @@ bool drbd_waits_for_other_peer(struct drbd_connection *conn)
 	    !time_after64(get_jiffies_64(),
 			  req->sent + conn->conf.timeout * HZ / 20))
 		return false;
+	/* P_PEER_ACK waits for our own disk too. */
+	if (req->r.state & DRBD_REQ_LOCAL_PENDING &&
+	    !(req->r.state & DRBD_REQ_LOCAL_ABORTED))
+		return true;
 	drbd_request_for_each_peer(&req->r, node) {
 		if ((req->r.net[node] & mask) == DRBD_REQ_EXP_BARRIER_ACK)
 			return true;
@@ -691,6 +695,31 @@ u64 drbd_net_timeout(struct drbd_connection *conn)
 	return div_u64((u64)conn->conf.timeout * conn->conf.ko_count * HZ, 10);
 }
 
+/*
+ * Reads, discards and write-zeroes carry no data, so minutes of work fit into
+ * the socket buffer. Restart the timeouts whenever the oldest one is answered.
+ */
+static void drbd_note_peer_progress(struct drbd_connection *conn, u64 now)
+{
+	struct drbd_req *req = drbd_oldest_request_at_peer(conn, false);
+	struct drbd_outgoing *out = &conn->out;
+	u64 id = 0;
+
+	if (req && req->r.net[conn->node_id] & DRBD_REQ_EXP_WRITE_ACK) {
+		req = drbd_oldest_request_at_peer(conn, true);
+		/* Later reads must not hide a missing barrier ack. */
+		if (req && !op_is_write(req->op))
+			req = NULL;
+	}
+	if (req && (req->op & REQ_OP_MASK) != REQ_OP_WRITE)
+		id = req->iv.id;
+	if (out->busy_id && out->busy_id != id) {
+		out->busy_until = now + drbd_net_timeout(conn);
+		out->since = now;
+	}
+	out->busy_id = id;
+}
+
 static bool drbd_net_timeout_expired(struct drbd_connection *conn)
 {
 	u64 limit = drbd_net_timeout(conn);
@@ -699,6 +728,7 @@ static bool drbd_net_timeout_expired(struct drbd_connection *conn)
 	bool pending;
 
 	guard(spinlock_irq)(&conn->res->st.lock);
+	drbd_note_peer_progress(conn, now);
 	if (drbd_waits_for_other_peer(conn))
 		conn->out.since = now;
 	if (!conn->out.up || !limit ||

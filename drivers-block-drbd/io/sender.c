@@ -2,8 +2,8 @@
 /*
  * Per-connection sender
  *
- * A thread sends on the data stream: first the backlog, then queued jobs, then
- * the transfer log in order. A separate work item sends acks on the control
+ * A thread sends on the data stream: first the backlog, then queued jobs and
+ * the transfer log in turns. A separate work item sends acks on the control
  * stream. It must not wait for the thread, because the peer may need acks
  * before it accepts more data.
  *
@@ -650,6 +650,22 @@ static struct drbd_send_work *drbd_dequeue_job(struct drbd_connection *conn,
 	return job;
 }
 
+/* May the log go before the next job? A write must be the older of the two. */
+static bool drbd_sender_log_overdue(struct drbd_connection *conn)
+{
+	struct drbd_send_work *job;
+	struct drbd_req *req;
+
+	guard(spinlock_irq)(&conn->res->st.lock);
+	job = list_first_entry_or_null(&conn->out.jobs, struct drbd_send_work,
+				       entry);
+	if (!job || !drbd_sender_has_work(conn))
+		return false;
+	req = drbd_sender_peek(conn);
+	return !req || !(req->r.state & DRBD_REQ_WRITE) ||
+	       drbd_dagtag_newer_or_equal(job->dagtag, req->dagtag);
+}
+
 static void drbd_run_jobs(struct drbd_connection *conn, struct list_head *jobs,
 			  bool cancel)
 {
@@ -657,9 +673,13 @@ static void drbd_run_jobs(struct drbd_connection *conn, struct list_head *jobs,
 
 	while ((job = drbd_dequeue_job(conn, jobs))) {
 		job->run(conn, job, cancel);
+		if (jobs != &conn->out.jobs)
+			continue;
 		/* Keep the jobs from filling the backlog; we may wait here. */
-		if (jobs == &conn->out.jobs)
-			drbd_backlog_send(conn);
+		drbd_backlog_send(conn);
+		/* A resync may never let the list run empty, so take turns. */
+		if (!cancel && drbd_sender_log_overdue(conn))
+			drbd_sender_process_log(conn);
 	}
 }
 
@@ -749,6 +769,7 @@ bool drbd_sender_queue(struct drbd_connection *conn, struct drbd_send_work *job)
 	lockdep_assert_held(&conn->res->st.lock);
 	if (!conn->out.up)
 		return false;
+	job->dagtag = conn->res->dagtag.now;
 	list_add_tail(&job->entry, &conn->out.jobs);
 	drbd_sender_kick(conn);
 	return true;

@@ -410,9 +410,6 @@ struct drbd_backing *drbd_backing_open(const char *data, const char *meta,
 		*meta_failed = true;
 		goto close_data;
 	}
-	/* Our bios bypass the page cache; late writeback would undo them. */
-	sync_blockdev(drbd_data_bdev(backing));
-	sync_blockdev(drbd_meta_bdev(backing));
 	return backing;
 
 close_data:

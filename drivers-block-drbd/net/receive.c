@@ -697,7 +697,8 @@ static bool drbd_send_timed_out(struct drbd_transport *transport,
 	u32 ko_count = READ_ONCE(conn->conf.ko_count);
 
 	spin_lock_irq(&conn->res->st.lock);
-	if (drbd_net_ops->waits_for_other_peer(conn))
+	if (drbd_net_ops->waits_for_other_peer(conn) ||
+	    get_jiffies_64() < conn->out.busy_until)
 		ko_count = 0;
 	spin_unlock_irq(&conn->res->st.lock);
 	if (drbd_conn_cstate(conn) < DRBD_C_CONNECTING ||

@@ -647,7 +647,7 @@ drbd_uuids_prepare_send(struct drbd_peer_device *pd, u64 flags,
 		 * UUID from a peer, which may be stale; see drbd_quorum_count().
 		 */
 		if (dev->res->st.s.quorum_on && !dev->exposed.had_quorum &&
-		    !dev->conf.intentional_diskless && !dev->uuids.current_uuid &&
+		    !dev->conf.intentional_diskless && !dev->was_attached &&
 		    env.role == DRBD_ROLE_SECONDARY)
 			out->current_uuid = 0;
 		out->node_mask = drbd_uuid_weak_nodes(&env, dev->res->node_id);

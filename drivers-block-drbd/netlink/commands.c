@@ -345,7 +345,8 @@ static void thaw_devices(struct drbd_resource *res)
 	}
 	drbd_for_each_device(res, dev) {
 		if (test_and_clear_bit(0, &dev->frozen) &&
-		    bdev_thaw(dev->disk->part0))
+		    bdev_thaw(dev->disk->part0) &&
+		    atomic_read(&dev->disk->part0->bd_fsfreeze_count) > 0)
 			set_bit(0, &dev->frozen);	/* still counted */
 	}
 }
@@ -616,18 +617,16 @@ static int delete_device(struct drbd_cmd *cmd, struct drbd_device *dev)
 		.cause = drbd_cmd_cause(res, "del-minor"),
 	};
 	int rv = drbd_begin_delete_device(cmd, dev);
-	struct drbd_connection *conn;
 
 	if (rv != DRBD_NO_ERROR)
 		return rv;
 	if (test_and_clear_bit(0, &dev->frozen))
 		bdev_thaw(dev->disk->part0);
 	down(&res->change);
-	/* Too late to back out, so let the peers find out in a handshake. */
-	if (drbd_change_cluster(res, &own) == DRBD_SS_INTERRUPTED) {
-		drbd_for_each_connection(res, conn)
-			drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
-	}
+	/* Too late to back out, so ignore the signal from drbd_cmd_run(). */
+	while (drbd_change_cluster(res, &own) == DRBD_SS_INTERRUPTED &&
+	       current->flags & PF_KTHREAD)
+		flush_signals(current);
 	up(&res->change);
 	drbd_states_flush(&res->st);
 	drbd_device_stop(dev);

@@ -533,17 +533,24 @@ static int drbd_nl_complete_parms(struct drbd_nl_request *req)
 	return DRBD_NO_ERROR;
 }
 
+/* Reclaim must not wait for I/O that only a command can resume. */
+static int drbd_cmd_call(struct drbd_cmd *cmd,
+			 int (*fn)(struct drbd_cmd *cmd, void *arg), void *arg)
+{
+	unsigned int noio = memalloc_noio_save();
+	int result = fn(cmd, arg);
+
+	memalloc_noio_restore(noio);
+	return result;
+}
+
 static int drbd_cmd_thread(void *data)
 {
 	struct drbd_nl_request *req = data;
-	unsigned int noio;
 
 	allow_kernel_signal(SIGINT);
 	complete(&req->started);
-	/* Reclaim must not wait for I/O that only a command can resume. */
-	noio = memalloc_noio_save();
-	req->result = req->fn(&req->cmd, req->arg);
-	memalloc_noio_restore(noio);
+	req->result = drbd_cmd_call(&req->cmd, req->fn, req->arg);
 	put_net(req->cmd.net);
 	complete(&req->done);
 	drbd_nl_request_free(req);
@@ -583,7 +590,7 @@ int drbd_cmd_run(struct drbd_cmd *cmd,
 		/* Even then, @fn has to free an @arg other than the request. */
 		if (PTR_ERR(task) == -EINTR && arg == req)
 			return DRBD_ERR_INTR;
-		return fn(cmd, arg);
+		return drbd_cmd_call(cmd, fn, arg);
 	}
 	req->fn = fn;
 	req->arg = arg;

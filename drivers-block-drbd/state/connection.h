@@ -67,6 +67,7 @@ struct drbd_algs {
 struct drbd_send_work {
 	/* entry in a list of struct drbd_outgoing, or empty */
 	struct list_head entry;
+	u64 dagtag;	/* ours, when it was queued for the data stream */
 	/*
 	 * sends the job; may sleep and may free it. With @cancel set, the
 	 * connection is gone and it only releases the job's resources.
@@ -230,6 +231,8 @@ struct drbd_outgoing {
 	 * time that a delay was found not to be the peer's fault
 	 */
 	u64 since;
+	u64 busy_id;	/* see drbd_note_peer_progress() */
+	u64 busy_until;	/* sending does not time out before; in jiffies */
 	u64 unaware_since; /* see drbd_target_timeout_check(); 0 if no wait */
 	u64 barrier_sent; /* when the last barrier was sent, in jiffies */
 	u32 pending;			/* writes and reads awaiting a reply */

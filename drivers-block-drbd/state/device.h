@@ -97,6 +97,7 @@ struct drbd_read_counters {
  * @local_idle: completed when @local is killed and has dropped to zero
  * @release_work: releases @backing once it is unused
  * @releasing: @backing is NULL, but its block devices are still open [S]
+ * @was_attached: an attach has completed since the device was created [S]
  * @attached: time of the attach, in jiffies
  * @discard_my_data: parameter of that attach; applies only while Negotiating
  * @discarded: the generation that a connect with discard-my-data gave up [S]
@@ -138,6 +139,7 @@ struct drbd_read_counters {
  * @intervals: interval tree of in-flight I/O [S]
  * @interval_serial: serial number of the last interval inserted [S]
  * @intervals_waiting: number of blocked @intervals [S]
+ * @verify_waiting: how many of those are verify requests [S]
  * @actlog: activity log
  * @io: cached from the state [S]
  * @direct_reads: reads may bypass the state lock; written under [S]
@@ -244,6 +246,7 @@ struct drbd_device {
 	struct completion local_idle;
 	struct work_struct release_work;
 	bool releasing;
+	bool was_attached;
 	u64 attached;
 	bool discard_my_data;
 	u64 discarded;
@@ -277,6 +280,7 @@ struct drbd_device {
 	struct rb_root_cached intervals;
 	u64 interval_serial;
 	unsigned int intervals_waiting;
+	unsigned int verify_waiting;
 	struct drbd_actlog actlog;
 	struct drbd_io_state io;
 	bool direct_reads;

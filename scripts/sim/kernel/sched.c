@@ -568,6 +568,7 @@ struct task_struct *sim_task_create(int (*fn)(void *arg), void *arg,
 	struct task_struct *task = task_alloc(name);
 	void **top;
 
+	task->flags = PF_KTHREAD;
 	task->fn = fn;
 	task->arg = arg;
 	task->state = TASK_UNINTERRUPTIBLE;

@@ -83,6 +83,7 @@ struct sim_waiters {
 #define PF_MEMALLOC_NOIO	0x1
 #define PF_BLOCK_TS		0x2
 #define PF_MEMALLOC		0x4
+#define PF_KTHREAD		0x8
 
 #define WF_SYNC			0
 #define WF_CURRENT_CPU		0
