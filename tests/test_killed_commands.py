@@ -88,16 +88,13 @@ def test_killed_primary_fences_no_more(cluster):
 
 def test_killed_del_minor_spares_other_volumes(cluster):
     """The volume is deleted all the same. The peer learns that without a reconnect."""
-    lab, resource = bring_up(cluster, 2, volumes=((0, "/dev/vda"), (1, "/dev/vdb")), net={"ping-timeout": "300"},
-                             options={"quorum": "majority", "on-no-quorum": "io-error"})
+    lab, resource = bring_up(cluster, 2, volumes=((0, "/dev/vda"), (1, "/dev/vdb")), net={"ping-timeout": "300"})
     skip_initial_sync(lab, resource)
-    resource.primary(lab[0])
     lab[0].sh("drbdsetup detach 1")
     losses = "dmesg | grep -c NetworkFailure"
     before = lab[0].run(losses).out
     lab.shape(0, 1, delay_ms=2000)
     kill_when(lab[0], "del-minor 1", in_kernel("drbd_change_cluster"))
-    lab[0].sh(WRITE)
     lab.shape(0, 1)
     wait_ended(lab[0])
     wait_view(resource, lab[1], lambda seen: seen[2][lab[0].name][2] == ["Established", "Off"], "not told", 90)

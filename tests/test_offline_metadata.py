@@ -1,5 +1,6 @@
 """drbdmeta changes the metadata of a disk that is not attached."""
 
+from conftest import DISKS
 from test_control_plane import NET, established, finish, skip_initial_sync
 from test_data_plane import FAST, assert_identical, in_sync
 from test_provisioning import WRITTEN, all_up_to_date, configure, provision
@@ -50,3 +51,16 @@ def test_offline_forget_peer(cluster):
     all_up_to_date(resource, diskful)
     assert_identical(resource)
     finish(lab, resource)
+
+
+def test_metadata_index_is_exclusive(cluster):
+    """A second volume would take over the UUIDs of the first, and overwrite its bitmap."""
+    node = cluster(1, engine="9", disks=DISKS, capture=False)[0]
+    node.sh("set -e; modprobe drbd; truncate -s 256M /tmp/slots; losetup /dev/loop0 /tmp/slots; for n in 0 1; do "
+            "truncate -s 4M /tmp/d$n; losetup /dev/loop$((n + 1)) /tmp/d$n; "
+            "drbdmeta --force $n v09 /dev/loop0 $n create-md 1; drbdsetup new-resource r$n 0; drbdsetup new-minor r$n $n 0; done")
+    attach = "drbdmeta --force {0} v09 /dev/loop0 {1} apply-al && drbdsetup attach {0} /dev/loop$(({0} + 1)) /dev/loop0 {1}".format
+    node.sh(attach(0, 0))
+    assert node.run(attach(1, 0)).rc, "attached twice"
+    node.sh(f"{attach(1, 1)} && drbdsetup detach 1 && drbdsetup detach 0 && {attach(1, 0)}")
+    node.sh("drbdsetup down r0 && drbdsetup down r1 && modprobe -r drbd")

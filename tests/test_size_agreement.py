@@ -198,3 +198,23 @@ def test_removed_disk_allows_no_growth(cluster, meta):
     lab.all("drbdadm adjust r0")
     in_sync(lab, resource)
     finish(lab, resource)
+
+
+def test_peer_reads_from_a_removed_disk(cluster):
+    """That fails the disk. The connection, which other volumes may need, stays."""
+    lab = cluster(2, engine="9", disks=DISKS, capture=False)
+    lab.all("truncate -s 4M /tmp/disk && losetup /dev/loop0 /tmp/disk")
+    resource = Resource(lab, volumes=((0, "/dev/loop0", "/dev/vdb"),),
+                        options={"options": {"auto-promote": "no"}, "net": NET,
+                                 "disk": {**FAST, "read-balancing": "prefer-remote"}})
+    resource.install()
+    resource.create_md()
+    resource.up()
+    established(resource, resource.members)
+    skip_initial_sync(lab, resource)
+    resource.primary(lab[0])
+    lab[1].sh("sleep 1; truncate -s 0 /tmp/disk && losetup -c /dev/loop0")
+    lab[0].sh("dd if=/dev/drbd0 of=/dev/null bs=4k count=1 iflag=direct")
+    assert "bad range" not in lab[1].sh("dmesg")
+    lab[1].wait_until("drbdsetup dstate 0 | grep ^Diskless")
+    finish(lab, resource)

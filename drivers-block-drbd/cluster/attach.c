@@ -218,6 +218,11 @@ static int drbd_attach_open_backing(struct drbd_attach_ctx *a)
 			      a->conf.backing_dev, err);
 		return DRBD_ERR_OPEN_DISK;
 	}
+	if (!drbd_backing_claim_index(a->backing)) {
+		drbd_cmd_text(a->cmd, "meta-disk index %d of %s is in use",
+			      a->conf.meta_dev_idx, a->conf.meta_dev);
+		return DRBD_ERR_OPEN_MD_DISK;
+	}
 	if (bdev_is_zoned(drbd_data_bdev(a->backing)) ||
 	    bdev_is_zoned(drbd_meta_bdev(a->backing))) {
 		drbd_cmd_text(a->cmd, "zoned devices are not supported");

@@ -267,7 +267,8 @@ int drbd_got_data_request(struct drbd_connection *conn,
 		return drbd_send_neg_ack(pd, DRBD_P_NEG_DREPLY, w->sector,
 					 w->block_id, w->blksize);
 	size = bdev_nr_sectors(drbd_data_bdev(pd->dev->backing));
-	if (end > size) {
+	/* If the disk lacks a part of the volume, that is a disk error. */
+	if (end > size && end > get_capacity(pd->dev->disk)) {
 		drbd_err(pd, "%s: bad range %llu +%u, backing device size is %llu\n",
 			 p->kind->name, w->sector, w->blksize, size);
 	} else if (!drbd_check_packet_aligned(pd, p, w->sector, w->blksize)) {

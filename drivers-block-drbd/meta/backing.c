@@ -39,6 +39,8 @@
 
 /* Indexed metadata of several DRBD devices can share one block device. */
 static const char shared_holder[] = "drbd metadata";
+static LIST_HEAD(index_claims);
+static DEFINE_SPINLOCK(index_claims_lock);
 
 /* Bitmap pages that are written in parallel */
 struct drbd_bm_batch {
@@ -384,6 +386,7 @@ struct drbd_backing *drbd_backing_open(const char *data, const char *meta,
 	mutex_init(&backing->bitmap_io);
 	mutex_init(&backing->flush_io);
 	init_waitqueue_head(&backing->wait);
+	INIT_LIST_HEAD(&backing->claim);
 	INIT_LIST_HEAD(&backing->tracked);
 	INIT_WORK(&backing->fail_work, drbd_tracked_io_fail_work);
 	drbd_bio_queue_init(&backing->md_queue, backing);
@@ -433,11 +436,33 @@ int drbd_backing_link(struct drbd_backing *backing, struct gendisk *holder)
 	return err;
 }
 
+/*
+ * The shared holder does not make an index exclusive. Claim that of a linked
+ * disk until it is unlinked. Returns false if it is in use.
+ */
+bool drbd_backing_claim_index(struct drbd_backing *backing)
+{
+	struct drbd_backing *other;
+
+	if (backing->idx < 0)
+		return true;
+	guard(spinlock)(&index_claims_lock);
+	list_for_each_entry(other, &index_claims, claim) {
+		if (other->idx == backing->idx &&
+		    drbd_meta_bdev(other) == drbd_meta_bdev(backing))
+			return false;
+	}
+	list_add(&backing->claim, &index_claims);
+	return true;
+}
+
 /* Must be called before del_gendisk() of the holder. */
 void drbd_backing_unlink(struct drbd_backing *backing)
 {
 	if (!backing->holder)
 		return;
+	scoped_guard(spinlock, &index_claims_lock)
+		list_del_init(&backing->claim);
 	bd_unlink_disk_holder(drbd_meta_bdev(backing), backing->holder);
 	bd_unlink_disk_holder(drbd_data_bdev(backing), backing->holder);
 	backing->holder = NULL;

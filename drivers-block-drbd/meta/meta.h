@@ -83,6 +83,7 @@ struct drbd_backing {
 	struct file *data;
 	struct file *meta;	/* may be the same device as @data */
 	struct gendisk *holder;	/* while linked in sysfs */
+	struct list_head claim;	/* see drbd_backing_claim_index() */
 	u32 minor;		/* for logging */
 	int idx;		/* DRBD_MD_IDX_* or an index */
 	bool no_flush;		/* md-flushes is off */
@@ -135,6 +136,7 @@ drbd_meta_bdev(const struct drbd_backing *backing)
 struct drbd_backing *drbd_backing_open(const char *data, const char *meta,
 				       int idx, bool *meta_failed);
 int drbd_backing_link(struct drbd_backing *backing, struct gendisk *holder);
+bool drbd_backing_claim_index(struct drbd_backing *backing);
 void drbd_backing_unlink(struct drbd_backing *backing);
 void drbd_backing_close(struct drbd_backing *backing);
 void drbd_backing_abort(struct drbd_backing *backing);

@@ -40,15 +40,15 @@ u64 drbd_volume_max_size_with(struct drbd_device *dev,
 {
 	struct drbd_backing *backing = dev->backing;
 	u64 md_capacity = bdev_nr_sectors(drbd_meta_bdev(backing));
+	u64 capacity = bdev_nr_sectors(drbd_data_bdev(backing));
 
 	/* A removed disk has no capacity, but only fails with its next I/O. */
-	if (!md_capacity || !bdev_nr_sectors(drbd_data_bdev(backing)))
+	if (!md_capacity || !capacity)
 		return dev->sb.effective_size;
 	/* Assume that internal metadata has moved to the current end. */
 	drbd_md_calc_layout(backing->idx, md_capacity, &layout);
-	return drbd_md_calc_capacity(backing->idx,
-				     bdev_nr_sectors(drbd_data_bdev(backing)),
-				     md_capacity, &layout, BITS_PER_LONG);
+	return drbd_md_calc_capacity(backing->idx, capacity, md_capacity,
+				     &layout, BITS_PER_LONG);
 }
 
 /* Largest size the disk allows, in sectors. Needs a disk reference. */
