@@ -170,7 +170,11 @@ void drbd_quorum_count(const struct drbd_quorum_self *self,
 	int i;
 
 	memset(counts, 0, sizeof(*counts));
-	counts->votes[drbd_quorum_own_vote(self)]++;
+	/* A failed attach ends in Detaching, and must not gain quorum. */
+	if (!diskless && self->disk <= DRBD_D_FAILED && !self->had_quorum)
+		counts->votes[DRBD_VOTE_UNKNOWN]++;
+	else
+		counts->votes[drbd_quorum_own_vote(self)]++;
 	for (i = 0; i < DRBD_NODES; i++) {
 		enum drbd_vote vote;
 
