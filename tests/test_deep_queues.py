@@ -41,6 +41,7 @@ def sending_bitmap(cluster, nodes):
     lab.disturbed = True
     far = lab[nodes - 1]
     far.sh("drbdadm disconnect r0")
+    resource.wait(far, cstate="StandAlone")
     lab[0].sh(f"{FIO} --rw=write --size=4k")
     lab.shape(0, far.number, delay_ms=1)
     lab[0].sh("tc qdisc change dev eth0 parent 1:2 netem limit 100000 rate 256kbit")
@@ -60,7 +61,7 @@ def test_slow_bitmap_keeps_the_healthy_peer(cluster):
     assert "(timeout x ko-count)" not in lab[0].sh("dmesg")
     assert view(resource, lab[0])[2][lab[2].name][2] == ["WFBitMapS"]
     slow(lab[0])
-    writing.check(120)
+    writing.check()
     finish(lab, resource)
 
 
@@ -72,11 +73,12 @@ def test_slow_bitmap_bounds_the_transfer_log(cluster):
     before, writes = -1, 0
     while writes != before or not writes:
         time.sleep(3)
+        assert writing.rc is None, f"not held back: {writing.out}{writing.err}"
         before, writes = writes, int(lab[0].sh("cat /sys/block/drbd0/stat").split()[4])
     assert view(resource, lab[0])[2][lab[1].name][2] == ["WFBitMapS"]
     assert writes < 70000
     slow(lab[0])
-    writing.check(120)
+    writing.check()
     finish(lab, resource)
 
 
@@ -104,7 +106,7 @@ def test_many_reads_keep_the_only_disk(cluster):
     lab, resource = bring_up_logs(cluster, (SLOTS, None), {"ko-count": "1", "sndbuf-size": "128k"})
     resource.primary(lab[1])
     slow(lab[0], "8mbit")
-    lab[1].sh(f"{FIO} --rw=read --bs=128k --size=12M --iodepth=96", 60)
+    lab[1].sh(f"{FIO} --rw=read --bs=128k --size=12M --iodepth=96")
     assert not losses(lab[1])
     slow(lab[0])
     finish(lab, resource)
@@ -121,6 +123,6 @@ def test_own_slow_disk_keeps_the_peer(cluster):
     load = lab[0].spawn(write)
     time.sleep(12)
     lab[0].sh("dmsetup resume sparse")
-    load.check(60)
+    load.check()
     assert not losses(lab[0])
     finish(lab, resource)

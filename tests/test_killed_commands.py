@@ -16,6 +16,7 @@ def kill_when(node, command, condition):
     node.wait_until(condition)
     running.kill()
     assert running.done.wait(30)
+    assert running.rc, "ended before the signal"
 
 
 def in_kernel(function):
@@ -39,13 +40,13 @@ def test_killed_attach_gives_no_vote(cluster):
     resource.secondary(writer)
     resource.down([voter, writer])
     resource.up([stale])
-    voter.sh("drbdadm -d up r0 | grep -v 'drbdsetup attach' | sh -e")
+    voter.sh("set -o pipefail; drbdadm -d up r0 | grep -v 'drbdsetup attach' | sh -e")
     established(resource, [stale, voter], [stale, voter])
     assert stale.run("drbdadm primary r0").rc, "control"
-    lab.shape(0, 1, delay_ms=2000)
+    lab.cut(0, 1)
     kill_when(voter, "attach 0 /dev/vda /dev/vda internal", in_kernel("drbd_change_cluster"))
     wait_ended(voter)
-    lab.shape(0, 1)
+    lab.heal(0, 1)
     disks(resource, voter, "Diskless")
     voter.sh("drbdadm disconnect r0")
     resource.reconnect(voter)
@@ -61,7 +62,7 @@ def kill_while_fencing(cluster, nodes):
     resource.down()
     node = lab[0]
     node.write_file("/run/helper", HELPER)
-    node.sh("chmod +x /run/helper; touch /run/helper.hold; echo /run/helper > /sys/module/drbd/parameters/usermode_helper")
+    node.sh("chmod +x /run/helper && touch /run/helper.hold && echo /run/helper > /sys/module/drbd/parameters/usermode_helper")
     answer(node, 4)
     resource.up([node])
     disks(resource, node, "Consistent")
@@ -93,9 +94,9 @@ def test_killed_del_minor_spares_other_volumes(cluster):
     lab[0].sh("drbdsetup detach 1")
     losses = "dmesg | grep -c NetworkFailure"
     before = lab[0].run(losses).out
-    lab.shape(0, 1, delay_ms=2000)
+    lab.cut(0, 1)
     kill_when(lab[0], "del-minor 1", in_kernel("drbd_change_cluster"))
-    lab.shape(0, 1)
+    lab.heal(0, 1)
     wait_ended(lab[0])
     wait_view(resource, lab[1], lambda seen: seen[2][lab[0].name][2] == ["Established", "Off"], "not told", 90)
     assert lab[0].run(losses).out == before

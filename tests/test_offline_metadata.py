@@ -61,6 +61,7 @@ def test_metadata_index_is_exclusive(cluster):
             "drbdmeta --force $n v09 /dev/loop0 $n create-md 1; drbdsetup new-resource r$n 0; drbdsetup new-minor r$n $n 0; done")
     attach = "drbdmeta --force {0} v09 /dev/loop0 {1} apply-al && drbdsetup attach {0} /dev/loop$(({0} + 1)) /dev/loop0 {1}".format
     node.sh(attach(0, 0))
-    assert node.run(attach(1, 0)).rc, "attached twice"
+    node.sh("drbdmeta --force 1 v09 /dev/loop0 0 apply-al")
+    assert node.run("drbdsetup attach 1 /dev/loop2 /dev/loop0 0").rc, "attached twice"
     node.sh(f"{attach(1, 1)} && drbdsetup detach 1 && drbdsetup detach 0 && {attach(1, 0)}")
     node.sh("drbdsetup down r0 && drbdsetup down r1 && modprobe -r drbd")

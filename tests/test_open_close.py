@@ -110,8 +110,9 @@ def test_signal_does_not_fail_an_open(cluster):
     lab[1].sh("drbdadm disconnect r0")
     lab[0].wait_until("drbdadm cstate r0 | grep Connecting")
     python(lab[0], """
-        import os, signal
-        signal.signal(signal.SIGHUP, lambda *_: os.system("drbdadm attach r0"))
-        os.system(f"(sleep 1; kill -HUP {os.getpid()}) &")
+        import os, signal, subprocess
+        signal.signal(signal.SIGHUP, lambda *_: subprocess.check_call(["drbdadm", "attach", "r0"]))
+        subprocess.Popen("until grep -q drbd_ /proc/$PPID/stack; do sleep 0.2; kill -0 $PPID || exit; done; "
+                         "kill -HUP $PPID", shell=True)
         os.open("/dev/drbd0", os.O_RDONLY)""")
     finish(lab, resource)

@@ -43,6 +43,7 @@ def test_blocked_verify_read_is_aborted(cluster):
     lab[1].sh(SUSPEND)
     lab[0].sh("drbdadm verify r0")
     wait_blocked(lab[1])
+    lab.disturbed = True    # a forced disconnect may cut off a packet
     lab[1].sh("drbdsetup detach 0 --force && drbdsetup disconnect r0 0 --force", 60)
     lab[1].wait_until("drbdsetup connect r0 0", 60)
     established(resource, resource.members)
@@ -59,7 +60,8 @@ def test_blocked_resync_writes_leave_workers(cluster):
     target.sh("drbdadm disconnect r0 && drbdsetup peer-device-options r0 0 0 --c-plan-ahead=0 --resync-rate=100M")
     source.sh("fio --name=gaps --filename=/dev/drbd0 --direct=1 --ioengine=libaio --iodepth=32 --bs=4k --rw=write:4k --io_size=8M")
     resource.secondary(source)
-    target.sh(f"{SUSPEND} && drbdadm connect r0")
+    target.sh(SUSPEND)
+    resource.reconnect(target)
     wait_blocked(target)
     target.wait_until("drbdsetup status r0 --statistics --verbose | grep -E ' received:[5-9][0-9]{3} '", 90)
     target.sh("drbdadm invalidate r1")

@@ -32,7 +32,7 @@ def hold_open(node, device):
 def release(reader):
     """End what hold_open() has started."""
     reader.kill(9)
-    reader.done.wait(60)
+    reader.wait(60)
 
 
 def test_attach_writes_back_the_backing_device(cluster):
@@ -56,6 +56,8 @@ def test_page_is_mapped_across_a_resync(cluster, step):
     """Later openers must not get it. A buffered write of one byte would store the whole page again."""
     lab, resource = pair(cluster, options={"auto-promote": "yes"})
     lab[0].sh(f"{fill('old')} && drbdadm disconnect r0")
+    resource.wait(lab[0], cstate="StandAlone")
+    resource.wait(lab[1], cstate="Connecting")
     release(hold_open(lab[0], resource.device))
     reader = spawn(lab[0], MAP)
     lab[1].sh(fill("new"))

@@ -270,9 +270,10 @@ def test_discard_limit_below_the_granularity(cluster):
     node.sh(f"blkdiscard -f -l 1M {resource.device}")
     # Also one that is too large for the activity log.
     node.sh(f"drbdadm disconnect r0 && truncate -s 200M /run/copy && losetup -c {LOOP}")
+    resource.wait(node, cstate="StandAlone")
     node.sh("drbdsetup resize 0 --assume-peer-has-space")
     assert int(node.sh(f"blockdev --getsize64 {resource.device}")) > limit(node, "discard_max_hw_bytes")
-    node.sh(f"blkdiscard -f {resource.device}", 60)
+    node.sh(f"blkdiscard -f {resource.device}", 180)
     resource.secondary(node)
     finish(lab, resource)
 

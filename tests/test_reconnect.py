@@ -40,6 +40,7 @@ def test_firewall_rejects_the_data_stream(cluster):
     firewall = spawn(node, REJECT)
     lab.cut(0, 1)
     node.sh(f"cd /proc/sys/net/ipv4 && echo 2 >tcp_retries2 && {write} && echo {retries} >tcp_retries2")
+    assert firewall.rc is None, firewall.err
     firewall.kill()
     assert "Connecting" in node.wait_until("drbdadm cstate r0 | grep -E 'Connecting|StandAlone'")
     lab.heal(0, 1)
@@ -51,7 +52,8 @@ def test_port_is_taken_during_a_reconnect(cluster):
     """The driver does not listen while it is connected."""
     lab, resource = bring_up(cluster, nodes=2)
     other = spawn(lab[0], LISTEN)
-    lab[1].sh("drbdadm disconnect r0 && drbdadm connect r0")
+    lab[1].sh("drbdadm disconnect r0")
+    resource.reconnect(lab[1])
     lab[0].wait_until("dmesg | grep -E 'in use|-98'")
     other.kill()
     assert "StandAlone" not in lab[0].sh("drbdadm cstate r0")

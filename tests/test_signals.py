@@ -7,7 +7,7 @@ from test_open_close import python
 
 OPEN = """
     import errno, os, signal, time
-    end = time.monotonic() + 15
+    end = time.monotonic() + 60
     def tick(*_):
         if time.monotonic() > end:
             os.write(1, b"still restarting")

@@ -28,7 +28,7 @@ def test_queue_freeze_below_a_plugging_driver(cluster):
     resource.primary(node)
     node.sh("drbdmeta --force 1 v09 /dev/vdb flex-external create-md 1 && drbdsetup new-resource top 0 && "
             "drbdsetup new-minor top 1 0 && drbdsetup attach 1 /dev/drbd0 /dev/vdb flexible && drbdsetup primary top --force")
-    freezer = node.spawn("until [ -e /tmp/stop ]; do echo 512 >/sys/block/drbd0/queue/max_sectors_kb; done; rm /tmp/stop")
+    freezer = node.spawn("until [ -e /tmp/stop ]; do echo 512 >/sys/block/drbd0/queue/max_sectors_kb || exit; done")
     node.sh("fio --name=batches --filename=/dev/drbd1 --direct=1 --ioengine=libaio --iodepth=40 --iodepth_batch=40 "
             "--iodepth_batch_complete=40 --rw=randwrite --size=4M --loops=3 && touch /tmp/stop", 120)
     freezer.check(60)
@@ -48,6 +48,7 @@ def test_forced_demotion_thaws(cluster):
     """A writer on a frozen file system cannot be killed."""
     lab, resource = frozen(cluster)
     writer = lab[0].spawn("touch /mnt/file")
+    lab[0].wait_until("grep -qsE 'percpu_rwsem_wait|mnt_want_write' /proc/[0-9]*/stack")
     lab[0].sh("drbdsetup secondary r0 --force")
     ended = writer.done.wait(60)
     lab[0].sh("drbdsetup resume-io 0")
@@ -72,6 +73,7 @@ def test_buffer_is_reused_after_a_disconnect(cluster):
     """The packets of a write are still in the qdisc when the connection is dropped. The peer must not store what comes next."""
     lab, resource = pair(cluster)
     resource.primary(lab[0])
+    lab.disturbed = True    # a forced disconnect may cut off a packet
     python(lab[0], """
         import mmap, os, subprocess, time
         fd, data = os.open("/dev/drbd0", os.O_RDWR | os.O_DIRECT), mmap.mmap(-1, 8192)
@@ -79,9 +81,10 @@ def test_buffer_is_reused_after_a_disconnect(cluster):
         os.pwrite(fd, data, 0)
         # Unlike "delay", this leaves the packets charged to their socket, as other qdiscs do.
         subprocess.run("tc qdisc add dev eth0 root netem slot 600ms", shell=True, check=True)
-        subprocess.Popen("sleep 0.1; drbdsetup disconnect r0 1 --force", shell=True)
+        disconnect = subprocess.Popen("sleep 0.1; drbdsetup disconnect r0 1 --force", shell=True)
         os.pwrite(fd, data, 0)
         data[:] = b"junk" * 2048
+        assert disconnect.wait() == 0
         time.sleep(1)""")
     lab[0].sh("tc qdisc del dev eth0 root")
     assert lab[1].sh("dd if=/dev/vda bs=8k count=1 iflag=direct").count("good") == 2048

@@ -111,8 +111,9 @@ void drbd_submit(struct drbd_backing *backing, enum drbd_fault fault,
 	} else if (async) {
 		drbd_bio_queue_add(backing, bio);
 	} else if (READ_ONCE(backing->timeout)) {
-		wait_event(backing->wait, READ_ONCE(q->nr) < DATA_QUEUE_DEPTH ||
-					  READ_ONCE(backing->aborted));
+		wait_event(backing->wait,
+			   READ_ONCE(q->nr) < DATA_QUEUE_DEPTH ||
+			   READ_ONCE(backing->aborted));
 		drbd_bio_queue_add(backing, bio);
 	} else {
 		submit_bio_noacct(bio);

@@ -698,7 +698,7 @@ static bool drbd_send_timed_out(struct drbd_transport *transport,
 
 	spin_lock_irq(&conn->res->st.lock);
 	if (drbd_net_ops->waits_for_other_peer(conn) ||
-	    get_jiffies_64() < conn->out.busy_until)
+	    time_before64(get_jiffies_64(), conn->out.busy_until))
 		ko_count = 0;
 	spin_unlock_irq(&conn->res->st.lock);
 	if (drbd_conn_cstate(conn) < DRBD_C_CONNECTING ||

@@ -59,8 +59,10 @@ static void drbd_tcp_free_data_sock(struct drbd_tcp_sock *s)
 
 	sock_hold(sk);
 	drbd_tcp_sock_free(s);
-	while (unacked && sk_wmem_alloc_get(sk) && time_before(jiffies, end))
+	while (unacked && sk_wmem_alloc_get(sk) && time_before(jiffies, end)) {
+		/* A closed socket has no wait queue, so poll. */
 		fsleep(USEC_PER_MSEC);
+	}
 	sock_put(sk);
 }
 
