@@ -1,6 +1,6 @@
 """Commands that are killed, or refused, half way."""
 
-from test_control_plane import bring_up, disks, established, finish, skip_initial_sync, wait_view
+from test_control_plane import bring_up, disks, established, finish, long, skip_initial_sync, wait_view
 from test_data_plane import FAST
 from test_fencing import HELPER, answer, calls
 from test_page_cache import hold_open, release
@@ -132,3 +132,17 @@ def test_attach_is_killed_in_writeback(cluster):
     node.sh("drbdsetup detach 0")
     assert killed
     recover(lab, resource, node, data)
+
+
+@long
+def test_killed_del_minor_ends_without_votes(cluster):
+    """Every vote comes too late. The command must not keep trying, as it holds up all others."""
+    lab, resource = bring_up(cluster, 2, volumes=((0, "/dev/vda"), (1, "/dev/vdb")),
+                             net={"ping-timeout": "300", "ko-count": "0"}, options={"twopc-timeout": "50"})
+    skip_initial_sync(lab, resource)
+    lab[0].sh("drbdsetup detach 1")
+    lab.shape(0, 1, delay_ms=6000)
+    kill_when(lab[0], "del-minor 1", in_kernel("drbd_change_cluster"))
+    lab[0].wait_until("! test -e /sys/block/drbd1", 60)
+    lab.shape(0, 1)
+    finish(lab, resource)

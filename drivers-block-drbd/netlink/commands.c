@@ -625,8 +625,10 @@ static int delete_device(struct drbd_cmd *cmd, struct drbd_device *dev)
 	down(&res->change);
 	/* Too late to back out, so ignore the signal from drbd_cmd_run(). */
 	while (drbd_change_cluster(res, &own) == DRBD_SS_INTERRUPTED &&
-	       current->flags & PF_KTHREAD)
+	       current->flags & PF_KTHREAD) {
 		flush_signals(current);
+		own.no_retry = true;	/* a peer may never vote */
+	}
 	up(&res->change);
 	drbd_states_flush(&res->st);
 	drbd_device_stop(dev);
