@@ -3,7 +3,7 @@
 import re
 
 from conftest import DISKS
-from test_control_plane import NET, established, finish, long, skip_initial_sync
+from test_control_plane import NET, finish, long, skip_initial_sync, start_fresh
 from test_options import EVENTS, status, write
 
 from drbdlab import MIB, Resource
@@ -26,10 +26,7 @@ def bring_up(cluster, nodes):
         return lab, None
     resource = Resource(lab, volumes=((0, "/dev/mapper/sparse", "/dev/mapper/meta"),),
                         options={"options": {"auto-promote": "no"}, "net": NET})
-    resource.install()
-    resource.create_md()
-    resource.up()
-    established(resource, resource.members)
+    start_fresh(resource)
     skip_initial_sync(lab, resource)
     resource.primary(lab[0])
     return lab, resource

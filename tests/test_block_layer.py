@@ -2,7 +2,7 @@
 
 import re
 
-from test_control_plane import DISKS, NET, bring_up, disks, established, finish, long, skip_initial_sync, wait_view
+from test_control_plane import DISKS, NET, bring_up, disks, finish, long, skip_initial_sync, start_fresh, wait_view
 from test_data_plane import FAST, assert_identical, in_sync
 from test_report import EVENTS
 from test_verify import verify
@@ -21,10 +21,7 @@ def above(cluster, nodes, device, make, **sections):
     options = {"options": {"auto-promote": "no"}, "net": NET, "disk": FAST}
     resource = Resource(lab, volumes=((0, device),),
                         options={name: {**values, **sections.get(name, {})} for name, values in options.items()})
-    resource.install()
-    resource.create_md()
-    resource.up()
-    established(resource, resource.members)
+    start_fresh(resource)
     skip_initial_sync(lab, resource)
     return lab, resource
 

@@ -69,6 +69,14 @@ def generations(resource, node):
     return out
 
 
+def start_fresh(resource, diskful=None):
+    """Install a resource, create metadata on `diskful` (all members), and bring it up, Established everywhere."""
+    resource.install()
+    resource.create_md(diskful)
+    resource.up()
+    established(resource, resource.members)
+
+
 def bring_up(cluster, nodes=3, *, net=None, options=None, disk=None, handlers=None, **kwargs):
     """A resource with fresh metadata on all nodes, Established everywhere."""
     made = {k: kwargs.pop(k) for k in ("volumes", "family", "protocol") if k in kwargs}
@@ -76,10 +84,7 @@ def bring_up(cluster, nodes=3, *, net=None, options=None, disk=None, handlers=No
     resource = Resource(lab, options={"options": {"auto-promote": "no", **(options or {})},
                                       "net": {**NET, **(net or {})},
                                       "disk": disk or {}, "handlers": handlers or {}}, **made)
-    resource.install()
-    resource.create_md()
-    resource.up()
-    established(resource, resource.members)
+    start_fresh(resource)
     return lab, resource
 
 

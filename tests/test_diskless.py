@@ -4,7 +4,7 @@ import itertools
 
 import pytest
 from conftest import DISKS
-from test_control_plane import NET, disks, established, finish, generations, long, view, wait_view
+from test_control_plane import NET, disks, established, finish, generations, long, start_fresh, view, wait_view
 from test_data_plane import FAST, in_sync
 from test_lost_primary import NET as IMPATIENT
 from test_verify import damage
@@ -19,10 +19,7 @@ def start(cluster, nodes, diskless, *, options=None, net=None):
     resource = Resource(lab, diskless=[lab[number] for number in diskless], options={
         "options": {"auto-promote": "no", **(options or {})}, "net": {**NET, **(net or {})}, "disk": FAST})
     diskful = [node for node in lab if node not in resource.diskless]
-    resource.install()
-    resource.create_md(diskful)
-    resource.up()
-    established(resource, resource.members)
+    start_fresh(resource, diskful)
     diskful[0].sh("drbdadm -- --clear-bitmap new-current-uuid r0/0")
     for node, peer in itertools.product(lab, diskful):
         if node is not peer:

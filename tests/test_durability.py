@@ -2,7 +2,7 @@
 
 import pytest
 from conftest import DISKS
-from test_control_plane import NET, established, finish, long, skip_initial_sync, view, wait_view
+from test_control_plane import NET, established, finish, long, skip_initial_sync, start_fresh, view, wait_view
 from test_data_plane import FAST, assert_identical, in_sync
 
 from drbdlab import Resource
@@ -20,10 +20,7 @@ def bring_up(cluster, nodes=2, diskless=False, protocol="C", options=None):
     resource = Resource(lab, volumes=((0, "/dev/mapper/lower", "/dev/vdb"),),
                         options={"options": {"auto-promote": "no", **(options or {})},
                                  "net": {**NET, "protocol": protocol, "ko-count": 0}, "disk": FAST})
-    resource.install()
-    resource.create_md()
-    resource.up()
-    established(resource, resource.members)
+    start_fresh(resource)
     skip_initial_sync(lab, resource)
     if diskless:
         lab[0].sh("drbdadm detach r0")

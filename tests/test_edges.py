@@ -1,6 +1,6 @@
 """Between two ordinary situations: no volume yet, one survivor, a killed writer, a disk that fails some of its work."""
 
-from test_control_plane import DISKS, NET, bring_up, established, finish, skip_initial_sync, view, wait_view
+from test_control_plane import DISKS, NET, bring_up, established, finish, skip_initial_sync, start_fresh, view, wait_view
 from test_data_plane import FAST, assert_identical, in_sync
 from test_resize import SMALL, lower, size
 
@@ -95,10 +95,7 @@ def with_own_metadata(cluster, **disk):
     lab.parallel(lambda node: node.dm_create("data", "/dev/vda"))
     resource = Resource(lab, volumes=((0, "/dev/mapper/data", "/dev/vdb"),),
                         options={"options": {"auto-promote": "no"}, "net": NET, "disk": {**FAST, **disk}})
-    resource.install()
-    resource.create_md()
-    resource.up()
-    established(resource, resource.members)
+    start_fresh(resource)
     skip_initial_sync(lab, resource)
     resource.primary(lab[0])
     return lab, resource

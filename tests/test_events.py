@@ -4,7 +4,7 @@ import json
 import re
 
 from conftest import DISKS
-from test_control_plane import NET, bring_up, established, finish, skip_initial_sync, wait_view
+from test_control_plane import NET, bring_up, finish, skip_initial_sync, start_fresh, wait_view
 from test_data_plane import FAST, in_sync
 
 from drbdlab import MIB, Resource
@@ -53,10 +53,7 @@ def two_volumes(cluster):
         node.dm_create("lower", "/dev/vda")
     resource = Resource(lab, volumes=((0, "/dev/mapper/lower"), (1, "/dev/vdb")), options={
         "options": {"auto-promote": "no"}, "net": {**NET, "ko-count": "0"}, "disk": FAST})
-    resource.install()
-    resource.create_md()
-    resource.up()
-    established(resource, lab)
+    start_fresh(resource)
     skip_initial_sync(lab, resource)
     return lab, resource
 

@@ -2,7 +2,7 @@
 
 import pytest
 from conftest import DISKS
-from test_control_plane import NET, disks, established, finish, long, view, wait_view
+from test_control_plane import NET, disks, finish, long, start_fresh, view, wait_view
 
 from drbdlab import MIB, Resource
 
@@ -29,10 +29,7 @@ def bring_up(cluster, slots, net=None, options=None, places=PLACES):
         f"echo 0 {size // 512} linear $(losetup -f --show /tmp/sparse) 0 | dmsetup create sparse"), diskful)
     resource = Resource(lab, volumes=((0, DISK),), diskless=[node for node in lab if node not in diskful],
                         options={"options": {"auto-promote": "no", **(options or {})}, "net": {**NET, **(net or {})}})
-    resource.install()
-    resource.create_md(diskful)
-    resource.up()
-    established(resource, resource.members)
+    start_fresh(resource, diskful)
     diskful[0].sh("drbdadm -- --clear-bitmap new-current-uuid r0/0")
     for node in diskful:
         disks(resource, node, "UpToDate")

@@ -4,7 +4,7 @@ import re
 
 import pytest
 from conftest import DISKS
-from test_control_plane import NET, established, finish, long, view, wait_view
+from test_control_plane import NET, established, finish, long, start_fresh, view, wait_view
 
 from drbdlab import Resource
 
@@ -17,10 +17,7 @@ def start(cluster, nodes, diskless=(), **options):
     resource = Resource(lab, volumes=((1000, "/dev/vda"),), diskless=[lab[number] for number in diskless],
                         options={"options": options, "net": {**NET, "verify-alg": "crc32c"}})
     diskful = [node for node in lab if node not in resource.diskless]
-    resource.install()
-    resource.create_md(diskful)
-    resource.up()
-    established(resource, resource.members)
+    start_fresh(resource, diskful)
     diskful[0].sh("drbdadm -- --clear-bitmap new-current-uuid r0/0")
     for node in lab:
         wait_view(resource, node, lambda seen, me=node: all(

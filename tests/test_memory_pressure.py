@@ -1,7 +1,7 @@
 """Replication goes on without free memory."""
 
 from conftest import DISKS
-from test_control_plane import NET, established, finish, long, skip_initial_sync
+from test_control_plane import NET, finish, long, skip_initial_sync, start_fresh
 from test_data_plane import FAST, assert_identical, in_sync
 
 from drbdlab import MIB, Resource
@@ -14,10 +14,7 @@ FAILSLAB = "/sys/kernel/debug/failslab"
 def bring_up(lab, primary, **arguments):
     resource = Resource(lab, options={"options": {"auto-promote": "no"}, "net": {**NET, "ko-count": 0}, "disk": FAST},
                         **arguments)
-    resource.install()
-    resource.create_md()
-    resource.up()
-    established(resource, resource.members)
+    start_fresh(resource)
     skip_initial_sync(lab, resource)
     resource.primary(primary)
     return resource

@@ -6,7 +6,7 @@ import struct
 
 import pytest
 from conftest import DISKS, KERNEL
-from test_control_plane import NET, bring_up, disks, established, finish, long, skip_initial_sync, view, wait_view
+from test_control_plane import NET, bring_up, disks, finish, long, skip_initial_sync, start_fresh, view, wait_view
 from test_data_plane import FAST, assert_identical, in_sync
 from test_drbd2 import Ynl
 from test_quorum import quorate_cluster
@@ -258,10 +258,7 @@ def test_connection_options(cluster):
     lab.parallel(lambda node: node.dm_create("lower", "/dev/vda"))
     resource = Resource(lab, volumes=((0, "/dev/mapper/lower"),),
                         options={"options": {"auto-promote": "no"}, "net": NET, "disk": FAST})
-    resource.install()
-    resource.create_md()
-    resource.up()
-    established(resource, resource.members)
+    start_fresh(resource)
     skip_initial_sync(lab, resource)
     node, peer = lab
 

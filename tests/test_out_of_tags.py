@@ -2,7 +2,7 @@
 
 import pytest
 from conftest import DISKS
-from test_control_plane import NET, established, finish, skip_initial_sync
+from test_control_plane import NET, established, finish, skip_initial_sync, start_fresh
 from test_data_plane import FAST, in_sync
 from test_stuck_backing_device import RESUME, SUSPEND
 
@@ -17,10 +17,7 @@ def start(lab, **made):
     """A resource that is UpToDate everywhere."""
     resource = Resource(lab, options={"options": {"auto-promote": "no"}, "disk": FAST,
                                       "net": {**NET, "verify-alg": "crc32c", "ko-count": 0}}, **made)
-    resource.install()
-    resource.create_md()
-    resource.up()
-    established(resource, resource.members)
+    start_fresh(resource)
     skip_initial_sync(lab, resource)
     return resource
 

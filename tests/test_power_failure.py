@@ -12,7 +12,7 @@ import subprocess
 
 import pytest
 from conftest import KERNEL, TOP
-from test_control_plane import established, finish, long, skip_initial_sync
+from test_control_plane import finish, long, skip_initial_sync, start_fresh
 from test_data_plane import FAST, in_sync
 from test_old_protocols import wait_writes
 
@@ -153,10 +153,7 @@ def bring_up(cluster, load, nodes, **disk):
     lab.start()
     resource = Resource(lab, volumes=((0, "/dev/vda", load.META_DISK),),
                         options={"options": {"auto-promote": "no"}, "net": NET, "disk": {**FAST, **disk}})
-    resource.install()
-    resource.create_md()
-    resource.up()
-    established(resource, resource.members)
+    start_fresh(resource)
     skip_initial_sync(lab, resource)
     resource.primary(lab[0])
     lab[0].sh(f"mkfs.ext4 -q -b 4096 -E nodiscard {resource.device} && mount {resource.device} /mnt")

@@ -4,7 +4,7 @@ import itertools
 
 import pytest
 from conftest import DISKS
-from test_control_plane import NET, disks, established, finish, long, skip_initial_sync, view
+from test_control_plane import NET, disks, finish, long, skip_initial_sync, start_fresh, view
 from test_data_plane import FAST, assert_identical, in_sync
 
 from drbdlab import Resource
@@ -20,10 +20,7 @@ def bring_up(cluster, device, make, nodes=2):
     lab.parallel(make)
     resource = Resource(lab, volumes=((0, device, "/dev/vdb"),),
                         options={"options": {"auto-promote": "no"}, "net": NET, "disk": FAST})
-    resource.install()
-    resource.create_md()
-    resource.up()
-    established(resource, resource.members)
+    start_fresh(resource)
     skip_initial_sync(lab, resource)
     return lab, resource
 

@@ -5,7 +5,7 @@ import json
 
 import pytest
 from conftest import DISKS
-from test_control_plane import NET, disks, established, finish, long, view, wait_view
+from test_control_plane import NET, disks, finish, long, start_fresh, view, wait_view
 from test_provisioning import all_up_to_date
 from test_replication import FAST
 from test_resize import bring_up as bring_up_on_mapper
@@ -24,10 +24,7 @@ def quorate_cluster(cluster, nodes=3, diskless=(), options=None, net=None):
         "options": {"auto-promote": "no", "quorum": "majority", **(options or {})},
         "net": {**NET, **(net or {})}, "disk": FAST})
     diskful = [node for node in lab if node not in resource.diskless]
-    resource.install()
-    resource.create_md(diskful)
-    resource.up()
-    established(resource, resource.members)
+    start_fresh(resource, diskful)
     diskful[0].sh(f"drbdadm -- --clear-bitmap new-current-uuid {resource.name}/0")
     all_up_to_date(resource, diskful)
     return lab, resource, diskful

@@ -4,7 +4,7 @@ import re
 
 import pytest
 from conftest import DISKS
-from test_control_plane import NET, disks, established, finish, generations, long, wait_view
+from test_control_plane import NET, disks, established, finish, generations, long, start_fresh, wait_view
 from test_data_plane import FAST, in_sync
 from test_diskless import connect, progress
 from test_diskless import isolate as disconnect_all
@@ -381,10 +381,7 @@ def test_fence_peer_gets_the_mask(cluster):
     resource = Resource(lab, volumes=[(n, f"/dev/mapper/v{n}") for n in range(20)], options={
         "net": {**NET, "fencing": "resource-only"}, "disk": FAST,
         "handlers": {"fence-peer": '"printenv UP_TO_DATE_NODES > /tmp/mask; exit 4"'}})
-    resource.install()
-    resource.create_md()
-    resource.up()
-    established(resource, lab)
+    start_fresh(resource)
     lab[1].sh("for n in $(seq 0 19); do drbdsetup new-current-uuid --clear-bitmap $n || exit; done")
     in_sync(lab, resource)
     resource.primary(lab[1])

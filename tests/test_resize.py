@@ -2,7 +2,7 @@
 
 import time
 
-from test_control_plane import NET, disks, established, finish, long, skip_initial_sync
+from test_control_plane import NET, disks, finish, long, skip_initial_sync, start_fresh
 from test_data_plane import FAST, assert_identical, in_sync
 
 from drbdlab import MIB, Resource
@@ -26,10 +26,7 @@ def bring_up(cluster, nodes=3, capture=True, protocol=None, **options):
     lab.parallel(lambda node: lower(node, SMALL, create=True))
     resource = Resource(lab, volumes=((0, DISK),), protocol=protocol,
                         options={"options": {"auto-promote": "no", **options}, "net": NET, "disk": FAST})
-    resource.install()
-    resource.create_md()
-    resource.up()
-    established(resource, resource.members)
+    start_fresh(resource)
     skip_initial_sync(lab, resource)
     return lab, resource
 

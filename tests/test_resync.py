@@ -4,7 +4,7 @@ import re
 import time
 
 import pytest
-from test_control_plane import NET, bring_up, disks, established, finish, long, skip_initial_sync, wait_view
+from test_control_plane import NET, bring_up, disks, finish, long, skip_initial_sync, start_fresh, wait_view
 from test_data_plane import FAST, assert_identical, in_sync
 from test_lost_primary import Load, assert_same, seeded
 
@@ -207,10 +207,7 @@ def test_crash_with_a_busy_activity_log(cluster):
     lab = cluster(2, engine="9", disks=(size,), capture=False)
     resource = Resource(lab, options={"options": {"auto-promote": "no"}, "net": NET,
                                       "disk": {**FAST, "al-extents": extents}})
-    resource.install()
-    resource.create_md()
-    resource.up()
-    established(resource, resource.members)
+    start_fresh(resource)
     skip_initial_sync(lab, resource)
     resource.primary(lab[0])
     # More at a time than the log has room for.

@@ -5,7 +5,7 @@ import time
 
 import pytest
 from conftest import DISKS
-from test_control_plane import NET, bring_up, disks, established, finish, long, skip_initial_sync, wait_view
+from test_control_plane import NET, bring_up, disks, finish, long, skip_initial_sync, start_fresh, wait_view
 from test_data_plane import FAST, assert_identical, in_sync
 from test_resync import SLOW, TWO, replication, set_speed
 from test_verify import damage, verify
@@ -26,10 +26,7 @@ def start(lab, volumes, net=None, disk=None, handlers=None):
     resource = Resource(lab, volumes=volumes, options={
         "options": {"auto-promote": "no"}, "net": {**NET, **(net or {})}, "disk": disk or FAST,
         "handlers": handlers or {}})
-    resource.install()
-    resource.create_md()
-    resource.up()
-    established(resource, resource.members)
+    start_fresh(resource)
     return resource
 
 

@@ -3,7 +3,7 @@
 import json
 
 import pytest
-from test_control_plane import DISKS, NET, bring_up, established, finish, long, skip_initial_sync
+from test_control_plane import DISKS, NET, bring_up, established, finish, long, skip_initial_sync, start_fresh
 from test_data_plane import FAST, assert_identical, in_sync
 
 from drbdlab import MIB, Resource
@@ -44,10 +44,7 @@ def test_many_volumes(cluster, volumes):
     paths = [slices(node, "/dev/vda", volumes) for node in lab][0]
     resource = Resource(lab, volumes=list(enumerate(paths)),
                         options={"options": {"auto-promote": "no"}, "net": NET, "disk": FAST})
-    resource.install()
-    resource.create_md()
-    resource.up()
-    established(resource, resource.members)
+    start_fresh(resource)
     resource.primary(lab[0], force=True)
     in_sync(lab, resource)
     resource.secondary(lab[0])

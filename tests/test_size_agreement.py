@@ -2,7 +2,7 @@
 
 import pytest
 from conftest import DISKS
-from test_control_plane import NET, disks, established, finish, long, skip_initial_sync, view, wait_view
+from test_control_plane import NET, disks, established, finish, long, skip_initial_sync, start_fresh, view, wait_view
 from test_data_plane import FAST, in_sync
 from test_resize import DISK, lower, size
 
@@ -22,10 +22,7 @@ def bring_up(cluster, nodes, diskless=()):
     lab.parallel(lambda node: node.sh(f"blkdiscard -f -z /dev/vda && dd if=/dev/urandom of=/dev/vda bs=4k count=1 "
                                       f"seek={SMALL * 256 + 1} oflag=direct"), diskful)
     lab.parallel(lambda node: lower(node, SMALL, create=True), diskful)
-    resource.install()
-    resource.create_md(diskful)
-    resource.up()
-    established(resource, resource.members)
+    start_fresh(resource, diskful)
     diskful[0].sh(f"drbdadm -- --clear-bitmap new-current-uuid {resource.name}/0")
     in_sync(lab, resource, diskful)
     return lab, resource, diskful
@@ -183,10 +180,7 @@ def test_removed_disk_allows_no_growth(cluster, meta):
         node.sh(f"truncate -s {mib}M /tmp/disk && losetup /dev/loop0 /tmp/disk")
     resource = Resource(lab, volumes=((0, "/dev/loop0", meta),),
                         options={"options": {"auto-promote": "no"}, "net": NET, "disk": FAST})
-    resource.install()
-    resource.create_md()
-    resource.up()
-    established(resource, resource.members)
+    start_fresh(resource)
     skip_initial_sync(lab, resource)
     isolate(resource, lab[1])
     lab[1].sh("sleep 1; cp /tmp/disk /tmp/saved && truncate -s 0 /tmp/disk && losetup -c /dev/loop0")
@@ -207,10 +201,7 @@ def test_peer_reads_from_a_removed_disk(cluster):
     resource = Resource(lab, volumes=((0, "/dev/loop0", "/dev/vdb"),),
                         options={"options": {"auto-promote": "no"}, "net": NET,
                                  "disk": {**FAST, "read-balancing": "prefer-remote"}})
-    resource.install()
-    resource.create_md()
-    resource.up()
-    established(resource, resource.members)
+    start_fresh(resource)
     skip_initial_sync(lab, resource)
     resource.primary(lab[0])
     lab[1].sh("sleep 1; truncate -s 0 /tmp/disk && losetup -c /dev/loop0")

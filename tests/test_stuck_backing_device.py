@@ -2,7 +2,7 @@
 
 import pytest
 from conftest import DISKS
-from test_control_plane import NET, established, finish, long, skip_initial_sync, view, wait_view
+from test_control_plane import NET, established, finish, long, skip_initial_sync, start_fresh, view, wait_view
 from test_data_plane import FAST, assert_identical, in_sync
 from test_provisioning import all_up_to_date
 
@@ -18,10 +18,7 @@ def bring_up(cluster):
     lab.parallel(lambda node: node.dm_create("lower", "/dev/vda"))
     resource = Resource(lab, volumes=((0, "/dev/mapper/lower"),),
                         options={"options": {"auto-promote": "no"}, "net": NET, "disk": FAST})
-    resource.install()
-    resource.create_md()
-    resource.up()
-    established(resource, resource.members)
+    start_fresh(resource)
     skip_initial_sync(lab, resource)
     resource.primary(lab[0])
     data = Fio(resource.device, MIB)
@@ -78,10 +75,7 @@ def test_hung_secondary_beside_a_tiebreaker(cluster):
     lab.parallel(lambda node: node.dm_create("lower", "/dev/vda"), [primary, hung])
     resource = Resource(lab, volumes=((0, "/dev/mapper/lower"),), diskless=[client],
                         options={"options": {"auto-promote": "no", "quorum": "majority"}, "net": {**NET, "ko-count": 3}, "disk": FAST})
-    resource.install()
-    resource.create_md([primary, hung])
-    resource.up()
-    established(resource, resource.members)
+    start_fresh(resource, [primary, hung])
     primary.sh("drbdsetup new-current-uuid 0 --clear-bitmap")
     all_up_to_date(resource, [primary, hung])
     resource.primary(primary)
