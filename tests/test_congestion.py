@@ -46,3 +46,20 @@ def test_slow_link(cluster, policy):
     resource.secondary(lab[0])
     assert_identical(resource)
     finish(lab, resource)
+
+
+def test_small_writes_get_their_share(cluster):
+    """One MiB of writes must not take as long as 256 resync replies."""
+    lab, resource = bring_up(cluster, nodes=2, disks=(20 * MIB, 64 * MIB),
+                             volumes=((0, "/dev/vda"), (1, "/dev/vdb")),
+                             disk={"c-plan-ahead": "0", "resync-rate": "40M"}, net={"sndbuf-size": "128k"})
+    skip_initial_sync(lab, resource)
+    resource.primary(lab[0])
+    slow(lab[0], "8mbit")
+    lab[1].sh("drbdadm invalidate r0/1")
+    wait_view(resource, lab[0], lambda v: v[2][lab[1].name][2][1] == "SyncSource", "no resync")
+    time.sleep(2)
+    lab[0].sh("fio --name=w --filename=/dev/drbd0 --direct=1 --ioengine=libaio --bs=4k --rw=write --size=1M --iodepth=256", 40)
+    assert view(resource, lab[0])[2][lab[1].name][2][1] == "SyncSource"
+    slow(lab[0])
+    finish(lab, resource)

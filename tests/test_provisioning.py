@@ -3,6 +3,7 @@
 import pytest
 from conftest import DISKS
 from test_control_plane import NET, disks, established, finish, generations, wait_view
+from test_data_plane import assert_identical
 from test_replication import FAST
 
 from drbdlab import MIB, Resource
@@ -158,3 +159,21 @@ def test_force_resync(cluster, nodes, diskless, source):
     assert len(set(resource.data_checksums(nodes=diskful))) == 1
     finish(lab, resource)
     data.verify(lab[source])
+
+
+def test_offline_forget_peer_stays_thin(cluster):
+    lab, resource, diskful = configure(cluster, 2)
+    lab.parallel(lambda node: provision(node, 7))
+    resource.up()
+    all_up_to_date(resource, diskful)
+    resource.primary(lab[0])
+    Fio(resource.device, WRITTEN).write(lab[0])
+    resource.secondary(lab[0])
+    resource.down()
+    lab[0].sh("drbdmeta --force 0 v09 /dev/vda internal --node-id=1 forget-peer")
+    provision(lab[1], 7)
+    resource.up()
+    all_up_to_date(resource, diskful)
+    assert received(resource, lab[1]) * 1024 == WRITTEN
+    assert_identical(resource)
+    finish(lab, resource)

@@ -642,6 +642,7 @@ static int drbd_attach_setup_disk(struct drbd_attach_ctx *a)
 {
 	struct drbd_device *dev = a->dev;
 	u32 vacated = drbd_sb_vacated_slots(&dev->sb);
+	u32 day0 = drbd_sb_vacant_slots(&dev->sb) & ~vacated;
 	u64 size;
 	int err;
 
@@ -661,7 +662,9 @@ static int drbd_attach_setup_disk(struct drbd_attach_ctx *a)
 	/* With "bitmap no", dev->bm stays empty and ignores all changes. */
 	err = a->conf.bitmap ? drbd_attach_load_bitmap(dev, a->backing,
 						       size) : 0;
-	if (!err)
+	if (!err && day0)
+		drbd_bm_slot_merge(dev, __ffs(day0), vacated);
+	else if (!err)
 		drbd_bm_slots_set(dev, vacated, DRBD_BM_ALL_BITS);
 	err = err ?: drbd_attach_mark_new_blocks(a, size);
 	if (err) {

@@ -27,6 +27,8 @@
 /* How much socket buffer a submitter fills, and for how many peers */
 #define INLINE_SPACE	SZ_512K
 #define INLINE_PEERS	2
+/* How much of the log is sent between two jobs: as much as the largest job */
+#define LOG_TURN_BYTES	SZ_1M
 
 static bool disable_sendpage;
 module_param(disable_sendpage, bool, 0644);
@@ -650,8 +652,11 @@ static struct drbd_send_work *drbd_dequeue_job(struct drbd_connection *conn,
 	return job;
 }
 
-/* May the log go before the next job? A write must be the older of the two. */
-static bool drbd_sender_log_overdue(struct drbd_connection *conn)
+/*
+ * May the log go before the next job? A write must be the older of the two.
+ * The request is charged to @budget.
+ */
+static bool drbd_sender_log_overdue(struct drbd_connection *conn, int *budget)
 {
 	struct drbd_send_work *job;
 	struct drbd_req *req;
@@ -662,8 +667,23 @@ static bool drbd_sender_log_overdue(struct drbd_connection *conn)
 	if (!job || !drbd_sender_has_work(conn))
 		return false;
 	req = drbd_sender_peek(conn);
+	if (req && (req->op & REQ_OP_MASK) == REQ_OP_WRITE &&
+	    req->r.net[conn->node_id] & DRBD_REQ_EXP_BARRIER_ACK)
+		*budget -= req->r.size;
+	else
+		*budget -= SECTOR_SIZE;
 	return !req || !(req->r.state & DRBD_REQ_WRITE) ||
 	       drbd_dagtag_newer_or_equal(job->dagtag, req->dagtag);
+}
+
+static void drbd_sender_log_turn(struct drbd_connection *conn)
+{
+	int budget = LOG_TURN_BYTES;
+
+	while (budget > 0 && drbd_sender_log_overdue(conn, &budget)) {
+		if (drbd_sender_process_log(conn) <= 0)
+			break;
+	}
 }
 
 static void drbd_run_jobs(struct drbd_connection *conn, struct list_head *jobs,
@@ -678,8 +698,8 @@ static void drbd_run_jobs(struct drbd_connection *conn, struct list_head *jobs,
 		/* Keep the jobs from filling the backlog; we may wait here. */
 		drbd_backlog_send(conn);
 		/* A resync may never let the list run empty, so take turns. */
-		if (!cancel && drbd_sender_log_overdue(conn))
-			drbd_sender_process_log(conn);
+		if (!cancel)
+			drbd_sender_log_turn(conn);
 	}
 }
 
