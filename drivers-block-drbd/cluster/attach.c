@@ -64,27 +64,28 @@ static int drbd_attach_merge_moved_bits(const struct drbd_sb *sb,
 					struct drbd_backing *backing,
 					struct drbd_bitmap *bm)
 {
-	u64 offset = drbd_sb_bitmap_growth(sb);
-	unsigned int page, i;
-	const __le32 *words;
+	u32 from = drbd_sb_bitmap_growth(sb) / DRBD_MD_BLOCK_SECT;
+	u32 end = (u64)backing->area.bitmap_sectors / DRBD_MD_BLOCK_SECT;
+	struct drbd_bm_buffer moved;
+	unsigned int page = 0;
 	int err;
 
-	if (!offset)
+	if (!from)
 		return 0;
-	guard(mutex)(&backing->io);
-	for (page = 0; page < bm->layout.pages &&
-	     offset < backing->area.bitmap_sectors; page++) {
-		err = drbd_md_read(backing, backing->area.bitmap + offset);
-		if (err)
-			return err;
-		words = backing->block;
-		for (i = 0; i < DRBD_BM_PAGE_WORDS; i++)
-			bm->buffer.pages[page][i] |= words[i];
-		__set_bit(page, bm->buffer.dirty);
-		offset += DRBD_MD_BLOCK_SECT;
-		cond_resched();
+	end = min(end, from + bm->layout.pages);
+	err = drbd_bitmap_alloc(&moved, 0, BIO_MAX_VECS);
+	while (!err && from + page < end) {
+		unsigned int nr = bio_max_segs(end - from - page), n, i;
+
+		err = drbd_bm_load(backing, &moved, from + page, nr);
+		for (n = 0; !err && n < nr; n++, page++) {
+			for (i = 0; i < DRBD_BM_PAGE_WORDS; i++)
+				bm->buffer.pages[page][i] |= moved.pages[n][i];
+			__set_bit(page, bm->buffer.dirty);
+		}
 	}
-	return 0;
+	drbd_bitmap_free(&moved, 0, BIO_MAX_VECS);
+	return err;
 }
 
 static noinline_for_stack int
@@ -98,7 +99,7 @@ drbd_attach_load_bitmap(struct drbd_device *dev, struct drbd_backing *backing,
 	err = drbd_attach_alloc_bitmap(dev, sectors, &bm, &walk);
 	if (err)
 		return err;
-	err = drbd_bm_load(backing, &bm) ?:
+	err = drbd_bm_load(backing, &bm.buffer, 0, bm.layout.pages) ?:
 	      drbd_attach_merge_moved_bits(&dev->sb, backing, &bm);
 	if (err) {
 		drbd_bitmap_free(&bm.buffer, 0, bm.layout.pages);
@@ -225,7 +226,9 @@ static int drbd_attach_open_backing(struct drbd_attach_ctx *a)
 	}
 	if (bdev_is_zoned(drbd_data_bdev(a->backing)) ||
 	    bdev_is_zoned(drbd_meta_bdev(a->backing))) {
-		drbd_cmd_text(a->cmd, "zoned devices are not supported");
+		drbd_cmd_text(a->cmd, "%s: zoned devices are not supported",
+			      bdev_is_zoned(drbd_data_bdev(a->backing)) ?
+			      a->conf.backing_dev : a->conf.meta_dev);
 		return DRBD_ERR_INVALID_REQUEST;
 	}
 	a->block_size = bdev_logical_block_size(drbd_data_bdev(a->backing));
@@ -895,7 +898,10 @@ static int drbd_attach_run(struct drbd_cmd *cmd, void *arg)
 	bool intentional;
 	int rv;
 
-	/* Our bios bypass the page cache; late writeback would undo them. */
+	/*
+	 * Our bios bypass the page cache; late writeback would undo them.
+	 * Ignore errors: they may be old, and failed pages are not retried.
+	 */
 	if (!IS_ERR(a->opened) && !fatal_signal_pending(current)) {
 		sync_blockdev(drbd_data_bdev(a->opened));
 		sync_blockdev(drbd_meta_bdev(a->opened));

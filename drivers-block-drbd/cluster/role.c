@@ -792,7 +792,7 @@ void drbd_demote_after_close(struct drbd_resource *res)
 
 	init_completion(&ad.done);
 	INIT_WORK_ONSTACK(&ad.work, drbd_auto_demote_work);
-	queue_work(system_dfl_long_wq, &ad.work);
+	queue_work(drbd_demote_wq, &ad.work);
 	wait_for_completion_state(&ad.done, TASK_IDLE);
 	destroy_work_on_stack(&ad.work);
 }
@@ -1135,7 +1135,9 @@ static bool drbd_fence_apply_exit_code(struct drbd_connection *conn, int code,
 	best = drbd_fence_propose_result(conn, &result);
 	res->cluster.known_lost |= drbd_node_mask(conn->node_id);
 	rv = drbd_change_end(&chg);
-	if (result.broken || result.against_policy)
+	if (code == -EINTR)
+		drbd_info(conn, "fencing was interrupted\n");
+	else if (result.broken || result.against_policy)
 		drbd_err(conn, "fence-peer helper returned %d (%s)\n", code,
 			 result.reason);
 	else

@@ -728,7 +728,8 @@ static bool drbd_net_timeout_expired(struct drbd_connection *conn)
 	bool pending;
 
 	guard(spinlock_irq)(&conn->res->st.lock);
-	drbd_note_peer_progress(conn, now);
+	if (limit)
+		drbd_note_peer_progress(conn, now);
 	if (drbd_waits_for_other_peer(conn))
 		conn->out.since = now;
 	if (!conn->out.up || !limit ||

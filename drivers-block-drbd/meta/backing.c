@@ -60,11 +60,14 @@ static void drbd_bio_queue_work(struct work_struct *work)
 	struct bio_list bios = BIO_EMPTY_LIST;
 	struct blk_plug plug;
 	struct bio *bio;
+	bool full;
 
 	spin_lock_irq(&q->backing->wait.lock);
 	bio_list_merge_init(&bios, &q->list);
+	full = q->nr >= DATA_QUEUE_DEPTH;
 	WRITE_ONCE(q->nr, 0);
-	wake_up_all_locked(&q->backing->wait);
+	if (full)
+		wake_up_all_locked(&q->backing->wait);
 	spin_unlock_irq(&q->backing->wait.lock);
 	blk_start_plug(&plug);
 	while ((bio = bio_list_pop(&bios)))
@@ -611,24 +614,25 @@ static int drbd_bm_io_wait(struct drbd_backing *backing, unsigned int depth)
 }
 
 /*
- * Read the pages of @bm, which is not in use yet. Does not count the bits. The
- * bios hold references to the pages, so @bm can be freed even after a timeout.
+ * Read @pages bitmap pages, from @first on, to the start of the unused @buffer.
+ * The bios hold page references, so @buffer can be freed even after a timeout.
  * An earlier abort or bitmap error is only noticed after the first bio.
  */
-int drbd_bm_load(struct drbd_backing *backing, struct drbd_bitmap *bm)
+int drbd_bm_load(struct drbd_backing *backing, struct drbd_bm_buffer *buffer,
+		 unsigned int first, unsigned int pages)
 {
-	unsigned int page = 0, pages = bm->layout.pages;
+	unsigned int page = 0;
 	struct blk_plug plug;
 	struct bio *bio;
 	int err = 0;
 
 	blk_start_plug(&plug);
 	while (!err && page < pages) {
-		bio = drbd_bm_bio_alloc(backing, page, pages - page,
+		bio = drbd_bm_bio_alloc(backing, first + page, pages - page,
 					REQ_OP_READ, GFP_NOIO);
 		while (page < pages && bio->bi_vcnt < bio->bi_max_vecs) {
 			unsigned int nr = min(pages - page, DRBD_BM_SUBPAGES);
-			struct page *mem = virt_to_page(bm->buffer.pages[page]);
+			struct page *mem = virt_to_page(buffer->pages[page]);
 
 			get_page(mem);
 			__bio_add_page(bio, mem, nr * DRBD_BM_PAGE_SIZE, 0);

@@ -155,7 +155,8 @@ u64 drbd_backing_progress(struct drbd_backing *backing);
 int drbd_md_read(struct drbd_backing *backing, u64 sector);
 int drbd_md_flush(struct drbd_backing *backing);
 int drbd_md_write(struct drbd_backing *backing, u64 sector, blk_opf_t flush);
-int drbd_bm_load(struct drbd_backing *backing, struct drbd_bitmap *bm);
+int drbd_bm_load(struct drbd_backing *backing, struct drbd_bm_buffer *buffer,
+		 unsigned int first, unsigned int pages);
 int drbd_bm_write_held(struct drbd_backing *backing, struct drbd_bitmap *bm,
 		       spinlock_t *lock); /* protects @bm */
 int drbd_bm_write(struct drbd_backing *backing, struct drbd_bitmap *bm,

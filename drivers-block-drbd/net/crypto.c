@@ -17,6 +17,8 @@
 #include "../state/log.h"
 #include "net.h"
 
+static_assert(HASH_MAX_DIGESTSIZE <= DRBD_WIRE_MAX_DIGEST);
+
 /* Reconnect after a lack of memory; any other error ends in StandAlone. */
 static int drbd_alg_error(struct drbd_connection *conn, const char *name,
 			  struct crypto_shash *tfm)
@@ -34,18 +36,12 @@ static struct crypto_shash *drbd_alg_alloc(struct drbd_connection *conn,
 	if (!name[0])
 		return NULL;
 	tfm = crypto_alloc_shash(name, 0, 0);
-	if (!IS_ERR(tfm)) {
-		int err = -EMSGSIZE;
-
-		/* The name may come from the peer. */
-		if (crypto_shash_get_flags(tfm) & CRYPTO_TFM_NEED_KEY)
-			err = -ENOKEY;
-		else if (crypto_shash_digestsize(tfm) <= DRBD_WIRE_MAX_DIGEST)
-			return tfm;
+	/* The name may come from the peer. */
+	if (!IS_ERR(tfm) && crypto_shash_get_flags(tfm) & CRYPTO_TFM_NEED_KEY) {
 		crypto_free_shash(tfm);
-		tfm = ERR_PTR(err);
+		tfm = ERR_PTR(-ENOKEY);
 	}
-	return ERR_PTR(drbd_alg_error(conn, name, tfm));
+	return IS_ERR(tfm) ? ERR_PTR(drbd_alg_error(conn, name, tfm)) : tfm;
 }
 
 static int drbd_auth_compute_response(struct drbd_connection *conn,
@@ -307,12 +303,6 @@ static int drbd_alg_check(struct drbd_cmd *cmd, const char *name,
 		drbd_cmd_text(cmd,
 			      "may not use %s for %s. It requires an unkeyed algorithm",
 			      name, what);
-		rv = err;
-	} else if (crypto_shash_digestsize(tfm) > DRBD_WIRE_MAX_DIGEST) {
-		drbd_cmd_text(cmd,
-			      "we currently support only digest sizes <= %u bits, but digest size of %s is %u bits",
-			      8 * DRBD_WIRE_MAX_DIGEST, name,
-			      8 * crypto_shash_digestsize(tfm));
 		rv = err;
 	}
 	crypto_free_shash(tfm);

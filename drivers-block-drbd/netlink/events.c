@@ -605,26 +605,56 @@ bool drbd_dump_peer_device(struct drbd_resource *res, s32 volume,
 	return false;
 }
 
-/* Add a snapshot of each resource and its objects to @list. */
-int drbd_snapshot_all_resources(struct list_head *list)
+/* Allocate without locks: the caller's memory cgroup may throttle it. */
+static int drbd_snapshot_resource(struct drbd_resource *res,
+				  struct list_head *list)
 {
 	/* Unprivileged users can pin these until they read them. */
 	const gfp_t gfp = GFP_NOIO | __GFP_ACCOUNT | __GFP_RETRY_MAYFAIL |
 			  __GFP_NOWARN;
+	const struct drbd_state_vector *s = &res->st.s;
 	struct drbd_snapshot *snap;
-	struct drbd_resource *res;
 
-	guard(mutex)(&drbd_resources_mutex);
-	list_for_each_entry(res, &drbd_resources, link) {
+	while ((snap = drbd_snapshot_alloc(READ_ONCE(s->nconn),
+					   READ_ONCE(s->ndev), gfp))) {
 		guard(mutex)(&res->conf);
-		snap = drbd_snapshot_alloc(res->st.s.nconn, res->st.s.ndev,
-					   gfp);
-		if (!snap)
-			return -ENOMEM;
-		spin_lock_irq(&res->st.lock);
-		drbd_snapshot_fill(res, &res->st.s, DRBD_OLD, snap);
-		spin_unlock_irq(&res->st.lock);
-		list_add_tail(&snap->list, list);
+		if (!res->unlinked && snap->n_connections == s->nconn &&
+		    snap->n_devices == s->ndev) {
+			spin_lock_irq(&res->st.lock);
+			drbd_snapshot_fill(res, s, DRBD_OLD, snap);
+			spin_unlock_irq(&res->st.lock);
+			list_add_tail(&snap->list, list);
+			return 0;
+		}
+		kvfree(snap);
+		if (res->unlinked)
+			return 0;
 	}
-	return 0;
+	return -ENOMEM;
+}
+
+/* Add a snapshot of each resource and its objects to @list. */
+int drbd_snapshot_all_resources(struct list_head *list)
+{
+	struct drbd_resource **all, *res;
+	unsigned int i, n = 0;
+	int err = 0;
+
+	/* A walk by name could miss a resource that is being renamed. */
+	scoped_guard(mutex, &drbd_resources_mutex) {
+		all = kvmalloc_objs(*all, list_count_nodes(&drbd_resources),
+				    GFP_NOIO);
+		if (!all)
+			return -ENOMEM;
+		list_for_each_entry(res, &drbd_resources, link) {
+			kref_get(&res->refs);
+			all[n++] = res;
+		}
+	}
+	for (i = 0; i < n; i++) {
+		err = err ?: drbd_snapshot_resource(all[i], list);
+		drbd_resource_put(all[i]);
+	}
+	kvfree(all);
+	return err;
 }

@@ -236,6 +236,7 @@ extern struct workqueue_struct *drbd_bio_wq;
 extern struct workqueue_struct *drbd_disk_wq;
 extern struct workqueue_struct *drbd_twopc_wq;
 extern struct workqueue_struct *drbd_wait_wq;
+extern struct workqueue_struct *drbd_demote_wq;
 extern struct workqueue_struct *drbd_detach_wq;
 extern struct workqueue_struct *drbd_helper_wq;
 

@@ -21,6 +21,7 @@ struct workqueue_struct *drbd_bio_wq;
 struct workqueue_struct *drbd_disk_wq;
 struct workqueue_struct *drbd_twopc_wq;
 struct workqueue_struct *drbd_wait_wq;
+struct workqueue_struct *drbd_demote_wq;
 struct workqueue_struct *drbd_detach_wq;
 struct workqueue_struct *drbd_helper_wq;
 
@@ -49,6 +50,8 @@ static const struct {
 	{ &drbd_twopc_wq, "drbd_twopc", WQ_MEM_RECLAIM },
 	/* the end of a two-phase commit, or other work of a connection */
 	{ &drbd_wait_wq, "drbd_wait", WQ_MEM_RECLAIM },
+	/* a demotion; the detach of a stacked device may wait for it */
+	{ &drbd_demote_wq, "drbd_demote", WQ_MEM_RECLAIM },
 	/* all users of a backing device, whose I/O may never complete */
 	{ &drbd_detach_wq, "drbd_detach", WQ_MEM_RECLAIM },
 	/* a usermode helper, which may run any command */

@@ -134,6 +134,7 @@ u32 crc32c(u32 crc, const void *p, size_t size);
  */
 #define CRYPTO_MAX_ALG_NAME	128
 #define CRYPTO_TFM_NEED_KEY	1
+#define HASH_MAX_DIGESTSIZE	64
 
 struct crypto_shash {
 	unsigned int size, flags;
