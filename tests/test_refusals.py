@@ -354,3 +354,24 @@ def test_strict_names_switched_on(cluster):
             "echo Y > strict_names; drbdsetup down a@b; cd /; modprobe -r drbd")
     log = node.sh("dmesg")
     assert "a@b c@d: non-strict name still in use" in log and " 2 non-strict names still in use" in log, log
+
+
+SLOW_MODPROBE = r"""
+modprobe drbd; drbdsetup new-resource r 0
+printf '#!/bin/sh\ncase "$*" in *_slow) : >/tmp/held; while [ -e /tmp/hold ]; do sleep 0.1; done; esac\n' >/tmp/modprobe
+chmod +x /tmp/modprobe; : >/tmp/hold; rm -f /tmp/held
+old=$(cat /proc/sys/kernel/modprobe); echo /tmp/modprobe >/proc/sys/kernel/modprobe
+drbdsetup new-peer r 1 --_name=p --transport=slow >/dev/null 2>&1 &
+timeout 30 sh -c 'until [ -e /tmp/held ]; do sleep 0.1; done' || echo "modprobe was not called"
+drbdsetup events2 --now >/dev/null &
+sleep 2
+timeout -s KILL 10 drbdsetup new-resource s 0 || echo "the dump holds up other resources"
+rm /tmp/hold; wait; echo "$old" >/proc/sys/kernel/modprobe
+sleep 1; drbdsetup down r; drbdsetup down s; modprobe -r drbd
+"""
+
+
+def test_waiting_dump_holds_up_nobody(cluster):
+    """A state dump that has to wait does not block commands for other resources."""
+    done = cluster(1, engine="9", disks=SHARED_DISKS, capture=False)[0].run(SLOW_MODPROBE, timeout=300)
+    assert not done.rc and not done.out.strip(), done.out + done.err

@@ -228,6 +228,7 @@ void drbd_request_pool_exit(void);
 struct drbd_req *drbd_req_alloc(gfp_t gfp);
 void drbd_log_local_error(struct drbd_device *dev, bool write, u64 sector,
 			  u32 bytes, int error);
+void drbd_mark_unreadable(struct drbd_device *dev, u64 sector, u32 bytes);
 void drbd_req_free(struct drbd_req *req);
 void drbd_device_request_done(struct drbd_device *dev);
 struct drbd_state_dev *drbd_req_state(struct drbd_device *dev);

@@ -158,10 +158,9 @@ static void drbd_peer_read_endio(struct bio *bio)
 		drbd_err_ratelimited(rd->pd, "peer read failed: %llus +%u: %d\n",
 				     rd->sector, rd->bytes,
 				     blk_status_to_errno(bio->bi_status));
-		/* If the disk stays attached, only the bitmap records this. */
-		drbd_oos_update(dev, DRBD_BM_ALL_SLOTS, 0, rd->sector,
-				rd->bytes);
 		drbd_handle_io_error(dev);
+		scoped_guard(spinlock_irqsave, &dev->res->st.lock)
+			drbd_mark_unreadable(dev, rd->sector, rd->bytes);
 	}
 	drbd_peer_read_queue_reply(rd);
 }

@@ -745,6 +745,21 @@ void drbd_log_local_error(struct drbd_device *dev, bool write, u64 sector,
 			     bytes >> SECTOR_SHIFT, error);
 }
 
+/*
+ * Have a resync rewrite an unreadable range; call after applying on-io-error.
+ * Not if this disk could be the source: that resync would fail, and leave the
+ * disk that has a good copy Inconsistent.
+ */
+void drbd_mark_unreadable(struct drbd_device *dev, u64 sector, u32 bytes)
+{
+	if (~drbd_io_state(dev)->stale &&
+	    !(drbd_req_state(dev)->md_flags & DRBD_MDF_WAS_UP_TO_DATE)) {
+		drbd_oos_update(dev, DRBD_BM_ALL_SLOTS, 0, sector, bytes);
+		/* Resync at the next attach, even without a new UUID. */
+		dev->write_failed = ~0ULL;
+	}
+}
+
 static void drbd_req_account_local(struct drbd_req *req, u32 fx, int node)
 {
 	struct drbd_device *dev = req->dev;
@@ -775,8 +790,10 @@ static u32 drbd_req_apply_effects(struct drbd_req *req, u32 fx, int node)
 	bool al_wanted = false;
 
 	drbd_req_account_local(req, fx, node);
-	/* After a write error too, before the block can be read again. */
-	if (fx & (DRBD_REQ_FX_ALL_OUT_OF_SYNC | DRBD_REQ_FX_LOCAL_LOG))
+	if (fx & DRBD_REQ_FX_ALL_OUT_OF_SYNC)
+		drbd_mark_unreadable(dev, req->sector, req->r.size);
+	/* Mark a failed write before the block can be read again. */
+	if (fx & DRBD_REQ_FX_LOCAL_LOG)
 		drbd_oos_update(dev, DRBD_BM_ALL_SLOTS, 0, req->sector,
 				req->r.size);
 	if (node != DRBD_NO_NODE) {

@@ -220,6 +220,18 @@ static bool drbd_req_is_replicated(struct drbd_req *req)
 }
 
 /*
+ * With pass_on, a read error on the last good disk only fails that read. It has
+ * changed no data, and all further I/O would fail on an Inconsistent disk.
+ */
+static bool drbd_read_error_is_final(struct drbd_device *dev)
+{
+	guard(spinlock_irqsave)(&dev->res->st.lock);
+	return dev->disk_conf.on_io_error == DRBD_IO_ERROR_PASS_ON &&
+	       drbd_req_disk(dev) == DRBD_D_UP_TO_DATE &&
+	       !~drbd_io_state(dev)->stale;
+}
+
+/*
  * The local disk is usually done before the peers are. A write that waits for
  * an ack cannot complete anyway, so its success is only noted, without the
  * state lock. drbd_req_collect_local() picks it up later.
@@ -230,9 +242,11 @@ static void drbd_req_local_complete(struct bio *bio)
 	struct drbd_device *dev = req->dev;
 	int error = blk_status_to_errno(bio->bi_status);
 	unsigned long irq;
+	bool final;
 
 	atomic_dec(&dev->local_bios);
-	if (error && !drbd_req_may_fail(req) &&
+	final = error && !op_is_write(req->op) && drbd_read_error_is_final(dev);
+	if (error && !final && !drbd_req_may_fail(req) &&
 	    (!drbd_error_is_request_fault(error) ||
 	     drbd_req_is_replicated(req)))
 		drbd_handle_request_error(dev, req->op);
@@ -246,6 +260,9 @@ static void drbd_req_local_complete(struct bio *bio)
 		goto out;
 	spin_lock_irqsave(&dev->res->st.lock, irq);
 	req->r.error = error;
+	/* Like readahead, it is not retried. */
+	if (final)
+		req->r.state |= DRBD_REQ_READ_AHEAD;
 	if (req->r.state & DRBD_REQ_LOCAL_ABORTED)
 		drbd_req_hold_pages(req, false);
 	if (req->r.state & DRBD_REQ_WRITE)
@@ -1294,16 +1311,18 @@ static bool drbd_direct_read_retry(struct drbd_device *dev, struct bio *master,
 		drbd_log_local_error(dev, false, master->bi_iter.bi_sector,
 				     master->bi_iter.bi_size,
 				     blk_status_to_errno(status));
-		drbd_handle_io_error(dev);
+		if (drbd_read_error_is_final(dev))
+			bad = false;
+		else
+			drbd_handle_io_error(dev);
 	}
 	/* See drbd_req_local_complete(). */
 	bad |= READ_ONCE(dev->backing->aborted);
 	guard(spinlock_irqsave)(&dev->res->st.lock);
 	io = drbd_io_state(dev);
 	if (bad)
-		drbd_oos_update(dev, DRBD_BM_ALL_SLOTS, 0,
-				master->bi_iter.bi_sector,
-				master->bi_iter.bi_size);
+		drbd_mark_unreadable(dev, master->bi_iter.bi_sector,
+				     master->bi_iter.bi_size);
 	if (bad && !io->error) {
 		/* The sectors are accounted by the retry. */
 		bdev_end_io_acct(master->bi_bdev, REQ_OP_READ, 0, begun);

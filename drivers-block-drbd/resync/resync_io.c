@@ -568,7 +568,14 @@ static void drbd_rs_read_endio(struct bio *bio)
 		drbd_err_ratelimited(dev, "cannot read a block to compare at sector %llu: %d\n",
 				     rs->iv.first,
 				     blk_status_to_errno(bio->bi_status));
-		drbd_rs_disk_error(dev);
+		/* A sync target overwrites the block, which may repair it. */
+		if (rs->iv.st.kind != DRBD_INTERVAL_RESYNC_WRITE)
+			drbd_rs_disk_error(dev);
+	}
+	/* A verify that is aborted by the detach marks nothing. */
+	if (failed && rs->iv.st.kind == DRBD_INTERVAL_VERIFY) {
+		guard(spinlock_irqsave)(&dev->res->st.lock);
+		drbd_mark_unreadable(dev, rs->iv.first, rs->bytes);
 	}
 	drbd_rs_read_complete(rs, failed);
 	drbd_put_ldev(dev);
