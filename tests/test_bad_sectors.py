@@ -22,7 +22,8 @@ def pair(cluster, policy="detach", auto="no", **net):
     lab.disturbed = True
     lab.all(f"blkdiscard -f -z /dev/vda && {TABLE('linear /dev/vda 12288')} create lower")
     resource = Resource(lab, volumes=((0, "/dev/mapper/lower", "/dev/vdb"),),
-                        options={"options": {"auto-promote": auto}, "net": {**NET, **net}, "disk": {**FAST, "on-io-error": policy}})
+                        options={"options": {"auto-promote": auto}, "net": {**NET, **net}, "disk": {**FAST, "on-io-error": policy},
+                                 "handlers": {"after-resync-target": '"touch /tmp/after"'}})
     start_fresh(resource)
     skip_initial_sync(lab, resource)
     lab[0].sh(f"dd if=/dev/urandom of=/dev/vda bs=4k count=1 seek={BAD} oflag=direct && "
@@ -75,4 +76,18 @@ def test_bad_block_is_rewritten(cluster, alg, step):
     lab[0].run("drbdadm attach r0")
     settle(lab, resource)
     assert len(set(lab.all(f"dd if=/dev/vda bs=4k count=1 skip={BAD} iflag=direct | md5sum"))) == 1
+    finish(lab, resource)
+
+
+def test_only_source_has_a_bad_block(cluster):
+    """The Primary stays in service, and the target keeps its snapshot until the block is repaired."""
+    lab, resource = pair(cluster, "pass_on")
+    resource.primary(lab[0])
+    lab[1].sh("rm -f /tmp/after; drbdadm invalidate r0")
+    lab[1].wait_until("dmesg | grep -q 'blocks failed'")
+    lab[0].sh(f"sleep 3; {WRITE}")
+    lab[1].sh("[ ! -e /tmp/after ]")
+    lab[0].sh(f"{TABLE('linear /dev/vda 12288')} load lower && dmsetup resume --nolockfs lower")
+    in_sync(lab, resource)
+    lab[1].wait_until("[ -e /tmp/after ]")
     finish(lab, resource)

@@ -3,7 +3,8 @@
 import time
 
 from test_congestion import slow
-from test_control_plane import bring_up, established, finish, long, skip_initial_sync, view, wait_view
+from test_control_plane import bring_up, established, finish, long, skip_initial_sync, start_fresh, view, wait_view
+from test_data_plane import FAST, in_sync
 from test_full_activity_log import SCATTER, SLOTS, losses
 from test_full_activity_log import bring_up as bring_up_logs
 from test_large_bitmap import GIB, table
@@ -125,4 +126,43 @@ def test_own_slow_disk_keeps_the_peer(cluster):
     lab[0].sh("dmsetup resume sparse")
     load.check()
     assert not losses(lab[0])
+    finish(lab, resource)
+
+
+def test_large_peer_ack_with_few_buffers(cluster):
+    """One P_PEER_ACK covers more than 256 x max-buffers writes that the sync target lacks."""
+    lab, resource = bring_up(cluster, 3, capture=False, net={"max-buffers": "32"},
+                             options={"peer-ack-window": "100M", "peer-ack-delay": "10000"},
+                             disk={"c-plan-ahead": "0", "resync-rate": "40k"})
+    skip_initial_sync(lab, resource)
+    resource.primary(lab[0])
+    lab[2].sh("drbdsetup invalidate 0 --sync-from-peer-node-id=1")
+    lab[1].wait_until("drbdsetup status r0 | grep replication:SyncSource")
+    lab[0].sh("fio --name=w --filename=/dev/drbd0 --rw=write --bs=512 --offset=6m --size=5m --direct=1 "
+              "--thread --ioengine=libaio --iodepth=32; sleep 1")
+    assert "are unsent" not in lab[1].sh("dmesg")
+    for peer in (0, 1):
+        lab[2].sh(f"drbdsetup peer-device-options r0 {peer} 0 --resync-rate=100M")
+    in_sync(lab, resource)
+    finish(lab, resource)
+
+
+@long
+def test_stalled_peer_does_not_hold_up_ahead(cluster):
+    """A full transfer log costs the peer its connection, even with ko-count 0."""
+    lab = cluster(2, engine="9", disks=(64 * MIB,), capture=False)
+    lab.disturbed = True
+    for node in lab:
+        table(node, "data", "0 131072 zero")
+    resource = Resource(lab, volumes=((0, "/dev/mapper/data", "/dev/vda"),), options={"disk": FAST, "net": {
+        "protocol": "A", "on-congestion": "pull-ahead", "congestion-fill": "16k", "sndbuf-size": "128k", "rcvbuf-size": "128k",
+        "ko-count": "0", "ping-timeout": "300"}})
+    start_fresh(resource)
+    skip_initial_sync(lab, resource)
+    resource.primary(lab[0])
+    lab[1].sh("dmsetup suspend --nolockfs data")
+    lab[0].sh("fio --name=w --filename=/dev/drbd0 --direct=1 --ioengine=libaio --iodepth=32 --bs=512 --rw=randwrite "
+              "--io_size=48M", 120)
+    lab[1].sh("dmsetup resume data")
+    in_sync(lab, resource)
     finish(lab, resource)

@@ -116,3 +116,35 @@ def test_signal_does_not_fail_an_open(cluster):
                          "kill -HUP $PPID", shell=True)
         os.open("/dev/drbd0", os.O_RDONLY)""")
     finish(lab, resource)
+
+
+def test_reader_with_a_long_auto_promote_timeout(cluster):
+    """A peer that waits for its reader still votes, and is not dropped as silent."""
+    lab, resource = bring_up(cluster, 2, net={"ko-count": "1"}, options={
+        "auto-promote": "yes", "auto-promote-timeout": "600", "twopc-timeout": "50"})
+    skip_initial_sync(lab, resource)
+    reader = lab[1].spawn("exec </dev/drbd0; touch /tmp/ready; exec sleep 600")
+    lab[1].wait_until("rm /tmp/ready")
+    lab[0].run("drbdsetup primary r0")
+    assert "failed to vote" not in lab[0].sh("dmesg")
+    assert lab[0].sh("drbdsetup role r0").strip() == "Secondary"
+    reader.kill()
+    lab[1].wait_until("drbdsetup down r0")
+    finish(lab, resource)
+
+
+def test_close_by_another_thread(cluster):
+    """The list of openers stays bounded while the device is never closed for the last time."""
+    lab, resource = bring_up(cluster, 2)
+    skip_initial_sync(lab, resource)
+    resource.primary(lab[0])
+    lab[0].sh("mountpoint -q /sys/kernel/debug || mount -t debugfs none /sys/kernel/debug")
+    python(lab[0], """
+        import concurrent.futures, os
+        os.open("/dev/drbd0", os.O_RDONLY)
+        with concurrent.futures.ThreadPoolExecutor(1) as other:
+            for _ in range(200):
+                other.submit(os.close, os.open("/dev/drbd0", os.O_RDONLY)).result()
+        count = len(open("/sys/kernel/debug/drbd/resources/r0/volumes/0/openers").readlines())
+        assert count <= 110, count""")
+    finish(lab, resource)

@@ -45,7 +45,8 @@ bool drbd_has_second_primary(const struct drbd_connection *conn)
 	unsigned int c;
 
 	lockdep_assert_held(&conn->res->st.lock);
-	if (!conn->conf.two_primaries || !conn->res->cluster.had_two_primaries)
+	if (!drbd_two_primaries_allowed(conn->res) ||
+	    !conn->res->cluster.had_two_primaries)
 		return false;
 	for (c = 0; c < s->nconn; c++) {
 		if (s->conn[c].old.may_be_primary)
@@ -116,7 +117,7 @@ static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 	h->last_disk = drbd_uuid_last_disk(&env);
 	h->early = READ_ONCE(conn->handshakes) <= EARLY_HANDSHAKES;
 	h->dry_run = h->c.connecting && drbd_handshake_is_dry_run(conn);
-	h->two_primaries = conn->conf.two_primaries;
+	h->two_primaries = drbd_multi_primary(conn->res);
 	h->second_primary = drbd_has_second_primary(conn);
 	h->stonith = st->s.conn[c].fencing == DRBD_FENCING_RESOURCE_AND_STONITH;
 	h->weak_quorum = d >= 0 && 2 * st->s.dev[d].quorum_computed.quorum_at <=

@@ -566,7 +566,7 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 		return false;
 	}
 	/* We cannot resend what the peer has missed from another Primary. */
-	can_replay = !pd->conn->conf.two_primaries &&
+	can_replay = !drbd_two_primaries_allowed(dev->res) &&
 		     drbd_state_suspended(&st->s, DRBD_OLD) &&
 		     drbd_req_can_replay(dev, pd->conn->node_id);
 	result = drbd_diskless_compare(&dev->uuids, &env, pd->conn->node_id,

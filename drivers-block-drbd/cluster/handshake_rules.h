@@ -46,7 +46,7 @@ struct drbd_handshake {
 	bool attach;			/* the nodes are connected already */
 	bool early;			/* one of the first attempts to connect */
 	bool dry_run;			/* connect --tentative on either node */
-	bool two_primaries;		/* allow-two-primaries */
+	bool two_primaries;		/* see drbd_multi_primary() */
 	bool second_primary;		/* see drbd_has_second_primary() */
 	bool stonith;			/* fencing resource-and-stonith */
 	bool weak_quorum;		/* the quorum is not a majority */

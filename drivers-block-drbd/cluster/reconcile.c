@@ -275,7 +275,7 @@ static bool drbd_reconcile_other_writer(struct drbd_peer_device *pd,
 		    drbd_bm_slot_mask(slot))
 			return true;
 	}
-	if (!lost->conf.two_primaries)
+	if (!drbd_multi_primary(dev->res))
 		return false;
 	xa_for_each(&dev->res->connections, node, conn) {
 		if (conn->in.writes)

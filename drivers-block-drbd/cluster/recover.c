@@ -214,7 +214,7 @@ drbd_resync_request_pick_source(struct drbd_device *dev, bool *remind)
 			  !READ_ONCE(pd->resync.rx_open) && !pd->resync.rx_done;
 		if (*remind)
 			return pd;
-		if (pd && pd->conn->conf.two_primaries)
+		if (pd && drbd_multi_primary(dev->res))
 			two_primaries |= drbd_node_mask(node);
 		if (pd && drbd_ov_can_abort(pd))
 			env.peer[node].repl = DRBD_R_ESTABLISHED;

@@ -814,7 +814,8 @@ void drbd_openers_add(struct drbd_device *dev, bool promoted)
 {
 	struct drbd_opener *opener;
 
-	if (READ_ONCE(dev->openers) > MAX_OPENERS)
+	/* Count stale entries too. disk->open_mutex keeps the list stable. */
+	if (list_count_nodes(&dev->opened_by) >= MAX_OPENERS)
 		return;
 	opener = kmalloc_obj(*opener, GFP_NOIO);
 	if (!opener)
@@ -1088,7 +1089,8 @@ static bool drbd_peers_may_be_quorate(struct drbd_connection *conn)
 	unsigned int c, d;
 
 	if (conn->conf.fencing_policy != DRBD_FENCING_RESOURCE_ONLY ||
-	    !conn->conf.two_primaries || s->old.role != DRBD_ROLE_PRIMARY ||
+	    !drbd_two_primaries_allowed(conn->res) ||
+	    s->old.role != DRBD_ROLE_PRIMARY ||
 	    drbd_state_all_quorate(s, DRBD_OLD))
 		return false;
 	for (c = 0; c < s->nconn; c++) {

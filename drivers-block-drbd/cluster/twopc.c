@@ -173,14 +173,17 @@ static void drbd_volumes_twopc_ended(struct drbd_resource *res)
 
 /*
  * The silent peer may be waiting for a node that we have lost, and DRBD 9.3
- * never drops that one. A Primary must not risk its quorum on a guess.
+ * never drops that one. A Primary must not risk its quorum on a guess. The
+ * nodes in @agreed have voted yes, so nobody is waiting for them.
  */
-static bool drbd_primary_lacks_peer(const struct drbd_state_vector *s)
+static bool drbd_primary_lacks_peer(const struct drbd_state_vector *s,
+				    u64 agreed)
 {
 	unsigned int c;
 
 	for (c = 0; c < s->nconn; c++) {
-		if (s->conn[c].old.cstate != DRBD_C_CONNECTED)
+		if (s->conn[c].old.cstate != DRBD_C_CONNECTED &&
+		    !(agreed & drbd_node_mask(s->conn[c].node_id)))
 			return s->old.role == DRBD_ROLE_PRIMARY;
 	}
 	return false;
@@ -214,7 +217,7 @@ static void drbd_twopc_drop_silent(struct drbd_resource *res)
 						&conn->vote_wait);
 		scoped_guard(spinlock_irq, &res->st.lock)
 			essential = drbd_peer_is_essential(conn) ||
-				    drbd_primary_lacks_peer(&res->st.s);
+				    drbd_primary_lacks_peer(&res->st.s, v->yes);
 		if (waited <= limit || essential)
 			continue;
 		drbd_warn(conn, "failed to vote in a two-phase commit for %lu s\n",

@@ -948,15 +948,16 @@ void drbd_twopc_check_done(struct drbd_twopc *tp,
 	bool reader =
 		local->rv == DRBD_SS_PRIMARY_READER ||
 		(local->rv == DRBD_SS_NO_UP_TO_DATE_DISK && !env->primary);
+	/* Vote in time, or the initiator would drop us as unresponsive. */
+	u32 ms = 100 * min(env->auto_promote_timeout, env->twopc_timeout / 2);
 
 	acts->n = 0;
 	if (tp->state != DRBD_TWOPC_CHECKING || tp->msg.tid != tid)
 		return;
-	if (reader && env->auto_promote_timeout) {
+	if (reader && ms) {
 		tp->rv = local->rv;
 		if (!tp->readers_waited)
-			twopc_add_timer(acts, DRBD_TWOPC_TIMER_READERS,
-					env->auto_promote_timeout * 100);
+			twopc_add_timer(acts, DRBD_TWOPC_TIMER_READERS, ms);
 		tp->readers_waited = true;
 		return;
 	}

@@ -100,7 +100,9 @@ enum drbd_rv drbd_twopc_check_primaries(const struct drbd_twopc_primaries *p)
 
 	if (hweight64(p->primary_nodes) <= 1)
 		return DRBD_SS_SUCCESS;
-	if (!(p->two_primaries & p->configured))
+	/* Other Primaries that are neighbors have checked their own option. */
+	if (!(p->two_primaries & p->configured) &&
+	    p->primary_nodes & (p->weak_nodes | drbd_node_mask(p->me)))
 		return DRBD_SS_TWO_PRIMARIES;
 	if (!(p->primary_nodes & p->weak_nodes))
 		return DRBD_SS_SUCCESS;

@@ -120,8 +120,7 @@ static u64 drbd_uuid_left_by_one(struct drbd_peer_device *pd,
 	lockdep_assert_held(&pd->dev->res->st.lock);
 
 	*theirs = 0;
-	if (!pd->conn->conf.two_primaries ||
-	    !pd->dev->res->cluster.had_two_primaries ||
+	if (!pd->dev->res->cluster.had_two_primaries ||
 	    env->disk != DRBD_D_UP_TO_DATE ||
 	    weak & drbd_node_mask(ids->self) || ids->creator == from ||
 	    drbd_peer_has_uuid(&pd->uuids, ids->current_uuid))
@@ -176,7 +175,7 @@ static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 	 * A peer that had our UUID has not crossed it. If its disk has failed,
 	 * that may have ours, and @uuid is what leaves it behind.
 	 */
-	follows = pd->conn->conf.two_primaries && last &&
+	follows = drbd_multi_primary(dev->res) && last &&
 		  drbd_uuid_equal(last, dev->uuids.current_uuid);
 	if (follows)
 		ours &= ~drbd_node_mask(pd->conn->node_id);
@@ -692,7 +691,7 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 	ctx.due = sd->old.want_new_uuid && !dev->generating &&
 		  !(drbd_absent_disks(dev, DRBD_D_NEGOTIATING) &
 		    drbd_uuid_authoritative(&env));
-	ctx.two_primaries = pd->conn->conf.two_primaries;
+	ctx.two_primaries = drbd_multi_primary(dev->res);
 	ctx.had_two_primaries = dev->res->cluster.had_two_primaries;
 	ctx.twopc = dev->res->cluster.tp.state != DRBD_TWOPC_IDLE;
 	ctx.stable_source =
@@ -1302,7 +1301,7 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
 		drbd_outdate_disk(dev, "peer-uuids");
 	if (todo & DRBD_RECV_DETECT)
 		drbd_detect_finished_resyncs(pd);
-	tell = pd->conn->conf.two_primaries ? drbd_break_uuid_tie(pd) : 0;
+	tell = drbd_multi_primary(dev->res) ? drbd_break_uuid_tie(pd) : 0;
 	drbd_md_sync(dev);
 	drbd_send_uuids_to_nodes(dev, tell);
 	if (todo & DRBD_RECV_EXPOSE)
@@ -1310,7 +1309,7 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
 				      drbd_peer_weak_nodes(pd));
 	if (todo & DRBD_RECV_CANCEL_ROTATE)
 		drbd_cancel_new_uuid(dev);
-	if (pd->conn->conf.two_primaries && !connecting)
+	if (drbd_multi_primary(dev->res) && !connecting)
 		drbd_expose_later_uuid(dev);
 	if (todo & DRBD_RECV_RAISE_PEER && !connecting)
 		drbd_set_peer_up_to_date(pd);

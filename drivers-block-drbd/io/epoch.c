@@ -584,9 +584,9 @@ struct drbd_resync_peers {
 	u32 kept_slots;
 };
 
-static struct drbd_resync_peers drbd_resync_peers_of(struct drbd_device *dev,
-						     bool two_primaries)
+static struct drbd_resync_peers drbd_resync_peers_of(struct drbd_device *dev)
 {
+	bool two_primaries = drbd_multi_primary(dev->res);
 	const struct drbd_state_vector *s = &dev->res->st.s;
 	int d = drbd_states_dev(&dev->res->st, dev->volume);
 	struct drbd_resync_peers peers = {};
@@ -629,6 +629,8 @@ struct drbd_out_of_sync_job {
 
 /* Limit on the queued P_OUT_OF_SYNC of a peer device, for each of max-buffers */
 #define OUT_OF_SYNC_PER_BUFFER	256
+/* The lowest limit; a single P_PEER_ACK can queue half as many at once. */
+#define OUT_OF_SYNC_MIN		131072
 
 static mempool_t oos_pool;
 
@@ -641,12 +643,6 @@ int drbd_out_of_sync_pool_init(void)
 void drbd_out_of_sync_pool_exit(void)
 {
 	mempool_exit(&oos_pool);
-}
-
-/* Never fails if @gfp allows it to sleep. */
-struct drbd_out_of_sync_job *drbd_out_of_sync_alloc(gfp_t gfp)
-{
-	return mempool_alloc(&oos_pool, gfp);
 }
 
 static void drbd_out_of_sync_job_run(struct drbd_connection *conn,
@@ -683,8 +679,9 @@ static void drbd_out_of_sync_job_run(struct drbd_connection *conn,
  * queue needs a limit. Skipping a packet would let the resync end without that
  * block. Force a reconnect instead, whose bitmap exchange replaces them all.
  */
-void drbd_out_of_sync_queue(struct drbd_out_of_sync_job *oos,
-			    struct drbd_peer_device *pd, u64 sector, u32 bytes)
+static void drbd_out_of_sync_queue(struct drbd_out_of_sync_job *oos,
+				   struct drbd_peer_device *pd, u64 sector,
+				   u32 bytes)
 {
 	*oos = (struct drbd_out_of_sync_job) {
 		.job.run = drbd_out_of_sync_job_run, .pd = pd,
@@ -695,7 +692,8 @@ void drbd_out_of_sync_queue(struct drbd_out_of_sync_job *oos,
 		return;
 	}
 	kref_get(&pd->refs);
-	if (++pd->resync.oos_queued >
+	if (++pd->resync.oos_queued > OUT_OF_SYNC_MIN &&
+	    pd->resync.oos_queued >
 	    OUT_OF_SYNC_PER_BUFFER * pd->conn->conf.max_buffers &&
 	    !drbd_transport_aborted(pd->conn->transport)) {
 		drbd_warn(pd, "too many P_OUT_OF_SYNC are unsent; reconnecting\n");
@@ -734,7 +732,7 @@ void drbd_out_of_sync_tell(struct drbd_device *dev, int node, u64 sector,
 
 	if (!pd)
 		return;
-	oos = drbd_out_of_sync_alloc(GFP_ATOMIC);
+	oos = mempool_alloc(&oos_pool, GFP_ATOMIC);
 	if (oos)
 		drbd_out_of_sync_queue(oos, pd, sector, bytes);
 	else
@@ -821,8 +819,7 @@ static void drbd_peer_req_update_bitmap(struct drbd_peer_req *req, bool acked,
 	if (cache->dev != dev || cache->write.has_disk != write.has_disk ||
 	    cache->write.failed != write.failed ||
 	    cache->write.replaced != write.replaced) {
-		struct drbd_resync_peers peers =
-			drbd_resync_peers_of(dev, conn->conf.two_primaries);
+		struct drbd_resync_peers peers = drbd_resync_peers_of(dev);
 
 		cache->dev = dev;
 		cache->write = write;

@@ -78,12 +78,6 @@ struct drbd_interval *drbd_interval_next(struct drbd_device *dev, u64 sector,
  * drbd_req_unlock().
  */
 
-/*
- * A write completes before its P_OUT_OF_SYNC is sent. New writes wait while
- * this many stay in the transfer log for that reason.
- */
-#define DRBD_MAX_SETTLED	65536
-
 /**
  * struct drbd_req - an application request
  * @r: request state, local and per peer
@@ -443,10 +437,7 @@ int drbd_send_neg_ack(struct drbd_peer_device *pd, u32 number, u64 sector,
 		      u64 id, u32 bytes);
 int drbd_out_of_sync_pool_init(void);
 void drbd_out_of_sync_pool_exit(void);
-struct drbd_out_of_sync_job *drbd_out_of_sync_alloc(gfp_t gfp);
 bool drbd_peer_is_sync_target(struct drbd_peer_device *pd);
-void drbd_out_of_sync_queue(struct drbd_out_of_sync_job *oos,
-			    struct drbd_peer_device *pd, u64 sector, u32 bytes);
 void drbd_out_of_sync_tell(struct drbd_device *dev, int node, u64 sector,
 			   u32 bytes);
 bool drbd_defer_uuids(struct drbd_peer_device *pd, bool got_stable);

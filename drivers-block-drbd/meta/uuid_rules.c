@@ -70,6 +70,27 @@ static void uuid_history_prepend(u64 *history, u64 uuid)
 	history[0] = uuid;
 }
 
+static bool uuid_is_fallback(const struct drbd_uuids *ids, u64 uuid)
+{
+	int n;
+
+	for (n = 0; uuid && n < DRBD_NODES; n++) {
+		if (drbd_uuid_equal(ids->slots[n].fallback, uuid))
+			return true;
+	}
+	return false;
+}
+
+/* A flapping peer must not push out the UUID that an absent one may have. */
+static void uuid_history_keep_fallbacks(struct drbd_uuids *ids)
+{
+	int i = DRBD_HISTORY_UUIDS - 1;
+
+	while (i > 0 && uuid_is_fallback(ids, ids->history[i]))
+		i--;
+	swap(ids->history[i], ids->history[DRBD_HISTORY_UUIDS - 1]);
+}
+
 /*
  * Add @uuid to the history; returns true if that changed it. A UUID that peers
  * find anyway, as current or bitmap UUID, takes no entry.
@@ -88,6 +109,7 @@ bool drbd_uuid_push_history(struct drbd_uuids *ids, u64 uuid)
 	if (ids->history[0] && (uuid_in_slots(ids, uuid) ||
 				drbd_uuid_in_history(ids->history, uuid)))
 		return false;
+	uuid_history_keep_fallbacks(ids);
 	uuid_history_prepend(ids->history, uuid);
 	return true;
 }

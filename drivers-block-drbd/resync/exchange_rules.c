@@ -1094,8 +1094,8 @@ static bool peer_is_stable_source(const struct drbd_uuid_peer *peer,
 /*
  * An unstable @source may lack its Primary's latest writes. Do we get them
  * anyway, because we are that Primary or from another peer? The UUIDs of
- * @source must have been received. @two_primaries is the mask of peers with
- * allow-two-primaries.
+ * @source must have been received. @two_primaries is the mask of peers that
+ * may be one of two Primaries.
  */
 bool drbd_sync_stable_source(const struct drbd_uuid_env *env, int self,
 			     int source, u64 two_primaries)

@@ -107,7 +107,7 @@ static bool drbd_other_primary_missed(struct drbd_peer_device *pd)
 	if (pd->state.role != DRBD_ROLE_PRIMARY)
 		return false;
 	return res->st.s.weak ||
-	       (pd->conn->conf.two_primaries &&
+	       (drbd_multi_primary(res) &&
 		(res->cluster.empty_due || res->cluster.empty_running));
 }
 
@@ -543,7 +543,10 @@ void drbd_resync_finish_target(struct drbd_peer_device *pd)
 	}
 	drbd_bitmap_write(dev);
 	drbd_md_sync(dev);
-	drbd_helper_call_async(dev->res, dev, pd->conn, "after-resync-target");
+	/* It may remove a snapshot with the only good copy of a block. */
+	if (!input.failed)
+		drbd_helper_call_async(dev->res, dev, pd->conn,
+				       "after-resync-target");
 }
 
 /*
@@ -1244,37 +1247,23 @@ int drbd_got_peers_in_sync(struct drbd_connection *conn, int volume,
 	return 0;
 }
 
-static void drbd_queue_out_of_sync(struct drbd_peer_device *pd, u64 sector,
-				   u32 bytes)
-{
-	struct drbd_out_of_sync_job *oos = drbd_out_of_sync_alloc(GFP_NOIO);
-
-	guard(spinlock_irq)(&pd->dev->res->st.lock);
-	drbd_out_of_sync_queue(oos, pd, sector, bytes);
-}
-
 /*
- * A resync from @from changed this range: send P_OUT_OF_SYNC to the peers that
- * resync from us. May sleep.
+ * A resync from @from changes this range: send P_OUT_OF_SYNC to the peers that
+ * resync from us. Call before the write can complete and end our resync.
  */
 void drbd_resync_forward_out_of_sync(struct drbd_peer_device *from, u64 sector,
 				     u32 bytes)
 {
+	struct drbd_device *dev = from->dev;
 	struct drbd_connection *conn;
 	struct drbd_peer_device *pd;
-	bool target;
+	unsigned long node;
 
-	drbd_for_each_connection(from->dev->res, conn) {
-		if (conn == from->conn)
-			continue;
-		pd = drbd_peer_device_find(conn, from->dev->volume);
-		if (!pd)
-			continue;
-		spin_lock_irq(&conn->res->st.lock);
-		target = drbd_peer_is_sync_target(pd);
-		spin_unlock_irq(&conn->res->st.lock);
-		if (target)
-			drbd_queue_out_of_sync(pd, sector, bytes);
-		drbd_peer_device_put(pd);
+	lockdep_assert_held(&dev->res->st.lock);
+
+	xa_for_each(&dev->res->connections, node, conn) {
+		pd = xa_load(&conn->peer_devices, dev->volume);
+		if (pd && pd != from && drbd_peer_is_sync_target(pd))
+			drbd_out_of_sync_tell(dev, node, sector, bytes);
 	}
 }

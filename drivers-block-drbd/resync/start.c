@@ -466,7 +466,7 @@ static u8 drbd_pause_reasons(const struct drbd_pd_vals *v)
 /* Does the source, or another peer in its place, bring all writes? */
 static bool drbd_source_is_stable(struct drbd_peer_device *pd)
 {
-	u64 two_primaries = pd->conn->conf.two_primaries ? ~0ULL : 0;
+	u64 two_primaries = drbd_multi_primary(pd->dev->res) ? ~0ULL : 0;
 	struct drbd_uuid_env env;
 
 	drbd_volume_uuid_env(pd->dev, &env);

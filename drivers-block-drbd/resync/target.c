@@ -426,6 +426,8 @@ static void drbd_rs_target_run_actions(struct drbd_rs *rs, int actions)
 	      pd->conn->link.features & DRBD_FF_RESYNC_DAGTAG))
 		drbd_rs_account_reply(rs);
 	drbd_rs_target_update_bitmap(rs, actions);
+	if (actions & DRBD_RS_FORWARD_OOS)
+		drbd_resync_forward_out_of_sync(pd, rs->iv.first, rs->bytes);
 	if (actions & DRBD_RS_STOP)
 		r->stop = true;
 	if (actions & DRBD_RS_UNSTABLE)
@@ -580,8 +582,6 @@ int drbd_rs_got_data(struct drbd_connection *conn,
 		drbd_payload_free(bio);
 	if (actions < 0)
 		return drbd_rs_refuse_data(pd, p, d->sector, bytes);
-	if (actions & DRBD_RS_FORWARD_OOS)
-		drbd_resync_forward_out_of_sync(pd, d->sector, bytes);
 	return 0;
 }
 
@@ -602,8 +602,6 @@ int drbd_rs_got_zeroes(struct drbd_connection *conn,
 	spin_unlock_irq(&res->st.lock);
 	if (actions < 0)
 		return drbd_rs_refuse_data(pd, p, b->sector, b->blksize);
-	if (actions & DRBD_RS_FORWARD_OOS)
-		drbd_resync_forward_out_of_sync(pd, b->sector, b->blksize);
 	return 0;
 }
 

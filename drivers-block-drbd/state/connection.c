@@ -112,6 +112,30 @@ struct drbd_peer_device *drbd_peer_device_next(struct drbd_connection *conn,
 	return pd;
 }
 
+/* Does any connection have allow-two-primaries? Any context. */
+bool drbd_two_primaries_allowed(struct drbd_resource *res)
+{
+	struct drbd_connection *conn;
+	unsigned long node;
+
+	guard(rcu)();
+	drbd_for_each_connection_rcu(res, node, conn) {
+		if (READ_ONCE(conn->conf.two_primaries))
+			return true;
+	}
+	return false;
+}
+
+/*
+ * May writes and UUIDs come from two Primaries? Only the connection between
+ * those needs allow-two-primaries, so our own options do not rule that out.
+ */
+bool drbd_multi_primary(struct drbd_resource *res)
+{
+	return READ_ONCE(res->cluster.had_two_primaries) ||
+	       drbd_two_primaries_allowed(res);
+}
+
 /* Current &enum drbd_cstate. Any context; takes the state lock. */
 u32 drbd_conn_cstate(struct drbd_connection *conn)
 {

@@ -664,6 +664,8 @@ struct drbd_peer_device {
 struct drbd_connection *drbd_connection_find(struct drbd_resource *res,
 					     int node_id);
 void drbd_connection_put(struct drbd_connection *conn);
+bool drbd_two_primaries_allowed(struct drbd_resource *res);
+bool drbd_multi_primary(struct drbd_resource *res);
 u32 drbd_conn_cstate(struct drbd_connection *conn);
 enum drbd_repl drbd_peer_repl(struct drbd_peer_device *pd);
 

@@ -163,13 +163,19 @@ static struct result *run(const struct schedule *s)
 	return r;
 }
 
-/* Steps are separated by newlines or semicolons. */
+/* Steps are separated by newlines or semicolons. "repeat K N" adds the last K steps N more times. */
 static void schedule_add(struct schedule *s, char *text)
 {
 	for (char *line; (line = strsep(&text, ";\n"));) {
+		int last, times;
+
 		line += strspn(line, " \t");
-		if (*line && sscanf(line, "seed %llu", &s->seed) != 1 && s->count < MAX_LINES)
+		if (sscanf(line, "repeat %d %d", &last, &times) == 2 && last > 0 && last <= s->count) {
+			for (int i = 0; i < last * times && s->count < MAX_LINES; i++, s->count++)
+				s->line[s->count] = s->line[s->count - last];
+		} else if (*line && sscanf(line, "seed %llu", &s->seed) != 1 && s->count < MAX_LINES) {
 			s->line[s->count++] = line;
+		}
 	}
 }
 

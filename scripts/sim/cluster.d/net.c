@@ -57,6 +57,7 @@ struct endpoint {
 };
 
 static bool blocked[DRBD_NODES][DRBD_NODES];
+static u64 small_until[DRBD_NODES][DRBD_NODES];
 static u64 stalled_until[DRBD_NODES][DRBD_NODES][DRBD_STREAMS];
 
 #define endpoint_of(t)	container_of(t, struct endpoint, transport)
@@ -89,6 +90,8 @@ static void pipe_push(struct pipe *p, struct chunk *c)
 	/* What is sent in a burst mostly arrives in one. */
 	if (p->last_due <= sim_now() || !draw(4))
 		p->last_due = max(p->last_due, sim_now() + draw_delay(world.net_latency));
+	if (c->len > 1400 && p->stream == DRBD_DATA_STREAM)
+		p->last_due = max(p->last_due, small_until[p->to->peer][p->from->peer]);
 	c->due = p->last_due + world.node[p->to->peer]->net_lag[p->from->peer][p->stream];
 	p->queued += c->len;
 	world.traffic += p->stream == DRBD_DATA_STREAM ? c->len : 0;
@@ -224,6 +227,11 @@ void net_block(int from, int to, bool block)
 		if (in)
 			pipe_arm(&in->other->out[s]);
 	}
+}
+
+void net_mtu(int a, int b, u64 ns)
+{
+	small_until[a][b] = small_until[b][a] = sim_now() + ns;
 }
 
 void net_stall(int from, int to, int stream, u64 ns)

@@ -684,6 +684,7 @@ static void do_wait(struct step *s) { sim_sleep(s->number[0] * MSEC); }
 static void do_settle(struct step *s) { wait_for(why_not_in_sync, 5 * SEC); }
 static void do_reset(struct step *s) { net_reset(s->node->life, s->peer->id); }
 static void do_refuse(struct step *s) { s->node->refuses_until = sim_now() + s->number[0] * MSEC; }
+static void do_mtu(struct step *s) { net_mtu(s->node->id, s->peer->id, s->number[0] * MSEC); }
 static void do_stall(struct step *s) { net_stall(s->node->id, s->peer->id, flag(s, "control"), s->number[0] * MSEC); }
 
 static void do_lag(struct step *s)
@@ -1003,6 +1004,7 @@ static const struct verb verbs[] = {
 	{ "reset", "Np", "this end fails; the other one is half open", do_reset },
 	{ "refuse", "n#", "reset each new connection, for ms", do_refuse },
 	{ "lag", "#", "from now on, one stream in five is slower by a fixed time of up to ms, and one disk in five by a quarter of that", do_lag },
+	{ "mtu", "np#", "for ms, each data stream gets stuck at its first large packet; wait that out", do_mtu },
 	{ "stall", "np# [control]", "one stream in one direction, for ms", do_stall },
 	{ "mend", "np", "undo a cut", do_mend },
 	{ "heal", "", "undo all cuts, and boot all nodes", do_heal },

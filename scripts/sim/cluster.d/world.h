@@ -309,6 +309,7 @@ void net_init(void);
 void net_exit(void);
 u64 field_value(const u8 *at, int width);
 void net_block(int from, int to, bool blocked);
+void net_mtu(int a, int b, u64 ns);
 void net_stall(int from, int to, int stream, u64 ns);
 void net_reset(struct life *life, int peer);
 void net_crash(struct life *life);
