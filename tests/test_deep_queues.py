@@ -3,7 +3,7 @@
 import time
 
 from test_congestion import slow
-from test_control_plane import bring_up, established, finish, long, skip_initial_sync, start_fresh, view, wait_view
+from test_control_plane import bring_up, established, finish, long, skip_initial_sync, view, wait_view
 from test_data_plane import FAST, in_sync
 from test_full_activity_log import SCATTER, SLOTS, losses
 from test_full_activity_log import bring_up as bring_up_logs
@@ -148,21 +148,18 @@ def test_large_peer_ack_with_few_buffers(cluster):
 
 
 @long
-def test_stalled_peer_does_not_hold_up_ahead(cluster):
-    """A full transfer log costs the peer its connection, even with ko-count 0."""
-    lab = cluster(2, engine="9", disks=(64 * MIB,), capture=False)
+def test_stalled_link_does_not_hold_up_ahead(cluster):
+    """With a full transfer log, the first send timeout drops the peer, even with ko-count 0."""
+    lab, resource = bring_up(cluster, nodes=2, disks=(64 * MIB,), disk=FAST, capture=False, net={
+        "protocol": "A", "on-congestion": "pull-ahead", "congestion-fill": "16k", "sndbuf-size": "128k",
+        "ko-count": "0", "timeout": "600", "ping-int": "120"})
     lab.disturbed = True
-    for node in lab:
-        table(node, "data", "0 131072 zero")
-    resource = Resource(lab, volumes=((0, "/dev/mapper/data", "/dev/vda"),), options={"disk": FAST, "net": {
-        "protocol": "A", "on-congestion": "pull-ahead", "congestion-fill": "16k", "sndbuf-size": "128k", "rcvbuf-size": "128k",
-        "ko-count": "0", "ping-timeout": "300"}})
-    start_fresh(resource)
     skip_initial_sync(lab, resource)
     resource.primary(lab[0])
-    lab[1].sh("dmsetup suspend --nolockfs data")
+    lab[0].sh("tc qdisc add dev eth0 root netem loss 100%")
     lab[0].sh("fio --name=w --filename=/dev/drbd0 --direct=1 --ioengine=libaio --iodepth=32 --bs=512 --rw=randwrite "
-              "--io_size=48M", 120)
-    lab[1].sh("dmsetup resume data")
+              "--io_size=48M", 300)
+    assert "failed to accept data" in lab[0].sh("dmesg")
+    slow(lab[0])
     in_sync(lab, resource)
     finish(lab, resource)

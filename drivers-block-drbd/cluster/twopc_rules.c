@@ -332,3 +332,10 @@ void drbd_twopc_merge(struct drbd_twopc_reply *sum,
 		sum->incapable |= yes->primary_nodes & DRBD_TWOPC_REAL_NODES;
 	sum->max_size = min(sum->max_size, yes->size);
 }
+
+/* Does @msg disconnect the initiator from @node, and outdate that node? */
+bool drbd_twopc_evicts(const struct drbd_twopc_msg *msg, int node)
+{
+	return drbd_twopc_is_disconnect(msg) && msg->target == node &&
+	       msg->mask & DRBD_STATE_PDSK;
+}

@@ -241,4 +241,9 @@ void drbd_twopc_84_replied(struct drbd_twopc *tp,
 			   const struct drbd_twopc_env *env, int from,
 			   enum drbd_rv rv, struct drbd_twopc_actions *acts);
 
+/* Longer than any twopc-timeout that the initiator may have */
+#define DRBD_TWOPC_OUTLAST_MS	65000
+
+bool drbd_twopc_evicts(const struct drbd_twopc_msg *msg, int node);
+
 #endif

@@ -593,14 +593,16 @@ static void drbd_twopc_drop_departed(struct drbd_states *st, u64 departed)
 
 /*
  * @msg may have changed the replication state of the peer @node, but not ours.
- * The peer would wait for us forever; only a reconnect undoes that.
+ * The peer would wait for us forever; only a reconnect undoes that. Or it may
+ * take us for Outdated, which drbd_outdate_on_leave() then makes true.
  */
 void drbd_twopc_drop_peer(struct drbd_resource *res, int node,
 			  const struct drbd_twopc_msg *msg)
 {
 	struct drbd_connection *conn;
 
-	if (drbd_twopc_conn_value(msg) <= DRBD_R_ESTABLISHED)
+	if (drbd_twopc_conn_value(msg) <= DRBD_R_ESTABLISHED &&
+	    !drbd_twopc_evicts(msg, res->node_id))
 		return;
 	conn = drbd_connection_find(res, node);
 	if (!conn)

@@ -184,8 +184,8 @@ struct drbd_twopc {
  * @DRBD_TWOPC_HS_RELEASE: discard the handshake results for @node, and unfreeze
  *	the UUIDs
  * @DRBD_TWOPC_SIZE: determine the new size, then call drbd_twopc_size_done()
- * @DRBD_TWOPC_IN_DOUBT: @msg, a resize or the start of a full resync with this
- *	node, may have been committed elsewhere
+ * @DRBD_TWOPC_IN_DOUBT: @msg, a resize, the start of a full resync with this
+ *	node or a disconnect that outdates it, may have been committed elsewhere
  * @DRBD_TWOPC_WRITE_BITMAP: peer @node is being demoted; write the bitmap first
  * @DRBD_TWOPC_APPLY: make the change in @msg and those in
  *	&struct drbd_twopc_apply, then call drbd_twopc_applied()

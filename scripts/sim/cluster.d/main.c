@@ -407,6 +407,7 @@ static int usage(FILE *to)
 		"  --only, --with, --without FEATURE,...  draw only from these; always these; never these\n"
 		"  --hostile                mutate packets; only crashes, hangs and leaks count\n"
 		"  --steps 'STEP; ...'      run these instead; --schedules N tries N timings, from --seed on\n"
+		"                           'repeat K N' stands for the last K steps, N more times\n"
 		"  --cases FILE [--case NAME]  likewise, for each case of the file\n"
 		"  --print                  only print the steps\n"
 		"  --shrink[=SECONDS]       leave out steps while the failure stays, for 5 s of CPU time at most\n"
