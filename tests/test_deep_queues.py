@@ -129,24 +129,6 @@ def test_own_slow_disk_keeps_the_peer(cluster):
     finish(lab, resource)
 
 
-def test_large_peer_ack_with_few_buffers(cluster):
-    """One P_PEER_ACK covers more than 256 x max-buffers writes that the sync target lacks."""
-    lab, resource = bring_up(cluster, 3, capture=False, net={"max-buffers": "32"},
-                             options={"peer-ack-window": "100M", "peer-ack-delay": "10000"},
-                             disk={"c-plan-ahead": "0", "resync-rate": "40k"})
-    skip_initial_sync(lab, resource)
-    resource.primary(lab[0])
-    lab[2].sh("drbdsetup invalidate 0 --sync-from-peer-node-id=1")
-    lab[1].wait_until("drbdsetup status r0 | grep replication:SyncSource")
-    lab[0].sh("fio --name=w --filename=/dev/drbd0 --rw=write --bs=512 --offset=6m --size=5m --direct=1 "
-              "--thread --ioengine=libaio --iodepth=32; sleep 1")
-    assert "are unsent" not in lab[1].sh("dmesg")
-    for peer in (0, 1):
-        lab[2].sh(f"drbdsetup peer-device-options r0 {peer} 0 --resync-rate=100M")
-    in_sync(lab, resource)
-    finish(lab, resource)
-
-
 @long
 def test_stalled_link_does_not_hold_up_ahead(cluster):
     """With a full transfer log, the first send timeout drops the peer, even with ko-count 0."""
@@ -156,9 +138,13 @@ def test_stalled_link_does_not_hold_up_ahead(cluster):
     lab.disturbed = True
     skip_initial_sync(lab, resource)
     resource.primary(lab[0])
-    lab[0].sh("tc qdisc add dev eth0 root netem loss 100%")
-    lab[0].sh("fio --name=w --filename=/dev/drbd0 --direct=1 --ioengine=libaio --iodepth=32 --bs=512 --rw=randwrite "
-              "--io_size=48M", 300)
+    slow(lab[0], "256kbit")
+    load = lab[0].spawn("fio --name=w --filename=/dev/drbd0 --direct=1 --ioengine=libaio --iodepth=32 --bs=512 "
+                        "--rw=randwrite --io_size=48M")
+    # The new UUID needs a ping.
+    lab[0].wait_until("dmesg | sed -n '/-> Ahead/,$p' | grep -q 'new current UUID'")
+    lab[0].sh("tc qdisc change dev eth0 root netem loss 100%")
+    load.check(300)
     assert "failed to accept data" in lab[0].sh("dmesg")
     slow(lab[0])
     in_sync(lab, resource)

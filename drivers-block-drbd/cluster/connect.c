@@ -19,7 +19,6 @@
 #include "../net/net.h"
 #include "../resync/resync.h"
 #include "../state/log.h"
-#include "../state/vector_rules.h"
 #include "cluster.h"
 #include "handshake_rules.h"
 
@@ -376,42 +375,6 @@ static void drbd_reconnect_backoff(struct drbd_connection *conn,
 				HZ << min(failures / 3, 2U));
 }
 
-/* Is this a Primary that serves I/O with the peers that it has? */
-static bool drbd_primary_is_serving(struct drbd_resource *res)
-{
-	const struct drbd_state_vector *s = &res->st.s;
-	unsigned int d;
-
-	guard(spinlock_irq)(&res->st.lock);
-	for (d = 0; d < s->ndev; d++) {
-		if (!s->dev[d].old.have_quorum ||
-		    !drbd_state_has_good_data(s, d, DRBD_OLD))
-			return false;
-	}
-	return s->old.role == DRBD_ROLE_PRIMARY &&
-	       !drbd_state_suspended(s, DRBD_OLD);
-}
-
-/*
- * A peer that connects but never gets any data, as behind a wrong MTU, stalls
- * writes for a timeout each time. So pause for 2 to 8 times as long.
- */
-static void drbd_timeout_backoff(struct drbd_connection *conn,
-				 unsigned int timeouts)
-{
-	struct drbd_resource *res = conn->res;
-	long pause;
-
-	if (timeouts < 3 || !drbd_primary_is_serving(res))
-		return;
-	pause = drbd_net_timeout(conn) << min(timeouts - 2, 3U);
-	drbd_warn(conn, "timed out %u times in a row; reconnecting in %ld s\n",
-		  timeouts, pause / HZ);
-	wait_event_idle_timeout(res->st.wait,
-				drbd_conn_cstate(conn) != DRBD_C_UNCONNECTED ||
-				!drbd_primary_is_serving(res), pause);
-}
-
 static int drbd_receiver_thread(void *arg)
 {
 	/* Writeback may be waiting for this thread, even while it connects. */
@@ -419,9 +382,8 @@ static int drbd_receiver_thread(void *arg)
 	struct drbd_connection *conn = arg;
 	struct drbd_peer_device *pd;
 	unsigned int failures = 0;
-	unsigned int timeouts = 0;
 	unsigned int connects;
-	bool was_up, left, late;
+	bool was_up, left;
 	int rv;
 
 	WRITE_ONCE(conn->receiver_pid, task_pid_nr(current));
@@ -445,17 +407,12 @@ static int drbd_receiver_thread(void *arg)
 			drbd_transport_abort(conn->transport);
 		was_up = drbd_conn_connect_transport(conn);
 		if (was_up) {
-			u64 start = get_jiffies_64();
-
 			rv = drbd_conn_negotiate(conn) ?:
 			     drbd_conn_start_handshake(conn);
 			if (rv)
 				drbd_conn_lost(conn, drbd_errno_to_cstate(rv));
 			else
 				drbd_receive_loop(conn);
-			if (get_jiffies_64() - start >
-			    4 * drbd_net_timeout(conn))
-				timeouts = 0;
 		}
 		/*
 		 * drbd_check_revert_timeouts() should not count an outage. But
@@ -466,7 +423,6 @@ static int drbd_receiver_thread(void *arg)
 				pd->notified &= ~DRBD_HS_MAYBE_UNUSED;
 		}
 		left = drbd_conn_cstate(conn) == DRBD_C_TEAR_DOWN;
-		late = drbd_conn_cstate(conn) == DRBD_C_TIMEOUT;
 		drbd_conn_cleanup(conn);
 		if (!drbd_conn_finish_disconnect(conn, was_up))
 			break;
@@ -477,8 +433,6 @@ static int drbd_receiver_thread(void *arg)
 		/* A peer that disconnected gracefully may be back at once. */
 		if (!left)
 			drbd_reconnect_backoff(conn, failures);
-		if (late)
-			drbd_timeout_backoff(conn, ++timeouts);
 	}
 	if (drbd_conn_cstate(conn) != DRBD_C_STANDALONE) {
 		drbd_conn_cleanup(conn);

@@ -140,6 +140,7 @@ static void drbd_state_refresh_inputs(struct drbd_states *st)
 			continue;
 		sc->fencing = conn->conf.fencing_policy;
 		sc->two_primaries = conn->conf.two_primaries;
+		sc->async = conn->conf.wire_protocol != DRBD_PROTOCOL_C;
 		sc->verify_alg = conn->conf.verify_alg[0];
 		sc->allow_remote_read = conn->conf.allow_remote_read;
 		sc->unmet = !conn->connects;

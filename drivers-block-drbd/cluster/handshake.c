@@ -571,6 +571,14 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 		     drbd_req_can_replay(dev, pd->conn->node_id);
 	result = drbd_diskless_compare(&dev->uuids, &env, pd->conn->node_id,
 				       &dev->exposed, io_error, can_replay);
+	/* Wait for a disk that has all completed writes, or for the demotion. */
+	if (env.role != DRBD_ROLE_PRIMARY)
+		dev->exposed.lagged[pd->conn->node_id] = 0;
+	else if (result == DRBD_EXPOSED_SAME &&
+		 !drbd_uuid_data_accessible(&env) &&
+		 drbd_uuid_equal(dev->exposed.lagged[pd->conn->node_id],
+				 dev->uuids.exposed))
+		result = DRBD_EXPOSED_RETRY;
 	/* discard-my-data: our exposed UUID has lost a split brain. */
 	if (result == DRBD_EXPOSED_DISCONNECT &&
 	    test_bit(DRBD_CONN_DISCARD_MY_DATA, &pd->conn->flags) &&

@@ -629,8 +629,6 @@ struct drbd_out_of_sync_job {
 
 /* Limit on the queued P_OUT_OF_SYNC of a peer device, for each of max-buffers */
 #define OUT_OF_SYNC_PER_BUFFER	256
-/* The lowest limit; a single P_PEER_ACK can queue half as many at once. */
-#define OUT_OF_SYNC_MIN		131072
 
 static mempool_t oos_pool;
 
@@ -692,8 +690,7 @@ static void drbd_out_of_sync_queue(struct drbd_out_of_sync_job *oos,
 		return;
 	}
 	kref_get(&pd->refs);
-	if (++pd->resync.oos_queued > OUT_OF_SYNC_MIN &&
-	    pd->resync.oos_queued >
+	if (++pd->resync.oos_queued >
 	    OUT_OF_SYNC_PER_BUFFER * pd->conn->conf.max_buffers &&
 	    !drbd_transport_aborted(pd->conn->transport)) {
 		drbd_warn(pd, "too many P_OUT_OF_SYNC are unsent; reconnecting\n");

@@ -1000,6 +1000,27 @@ void drbd_outgoing_stop(struct drbd_connection *conn)
 	mutex_unlock(&conn->out.acking);
 }
 
+/* With protocol A, the lost @node may lack writes that another peer acks. */
+static void drbd_note_lagging_peer(struct drbd_resource *res, int node)
+{
+	const u16 acks = DRBD_REQ_EXP_RECV_ACK | DRBD_REQ_EXP_WRITE_ACK;
+	const u16 mask = acks | DRBD_REQ_EXP_BARRIER_ACK | DRBD_REQ_NET_DONE;
+	struct drbd_req *req;
+	int other;
+
+	list_for_each_entry(req, &res->writes, writes) {
+		struct drbd_device *dev = req->dev;
+		struct drbd_peer_device *pd = drbd_device_peer(dev, node);
+
+		if (!pd || (req->r.net[node] & mask) != DRBD_REQ_EXP_BARRIER_ACK)
+			continue;
+		drbd_request_for_each_peer(&req->r, other) {
+			if (req->r.net[other] & acks)
+				dev->exposed.lagged[node] = pd->uuids.current_uuid;
+		}
+	}
+}
+
 /*
  * Let requests proceed without the peer, after drbd_outgoing_stop(). This
  * completes writes that the peer may lack, so the new current UUID for its loss
@@ -1013,6 +1034,7 @@ void drbd_outgoing_lost(struct drbd_connection *conn)
 
 	spin_lock_irq(&res->st.lock);
 	drbd_peer_ack_lost(res, conn->node_id);
+	drbd_note_lagging_peer(res, conn->node_id);
 	while ((req = drbd_sender_peek(conn)))
 		drbd_req_event(req, DRBD_REQ_EV_SEND_CANCEL, conn->node_id,
 			       false);

@@ -531,7 +531,12 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 			 ((dev->write_failed | dev->orphaned) & peer &&
 			  conn->link.version >= 119 &&
 			  pd->state.disk == DRBD_D_UP_TO_DATE);
-	bool crashed = sd->old.crashed_primary ||
+	/* We have all completed writes of a lost Primary; the peer may not. */
+	bool mirror = connecting && sd->md_flags & DRBD_MDF_SYNC_MIRROR &&
+		      drbd_crash_outranks_disks(conn) &&
+		      drbd_device_is_stable(dev) &&
+		      drbd_oos_from_writes(dev, node);
+	bool crashed = sd->old.crashed_primary || mirror ||
 		       (connecting && dev->crash_owed & peer &&
 			drbd_oos_from_writes(dev, node));
 	/* We attach, and a Primary already relies on the data of this peer. */

@@ -97,6 +97,29 @@ static u32 md_primary_flags(u32 flags, const struct drbd_state_vector *s,
 			      (primary && !graceful && !s->dev[d].md_v08));
 }
 
+/* The flag outlasts the loss of the Primary, until all peers are in sync. */
+static bool md_is_sync_mirror(const struct drbd_state_vector *s, unsigned int d)
+{
+	bool mirror = s->dev[d].md_flags & DRBD_MDF_SYNC_MIRROR;
+	bool primary = drbd_state_peer_is_primary(s), lags = false;
+	unsigned int c;
+
+	if (s->new.role == DRBD_ROLE_PRIMARY ||
+	    s->dev[d].new.disk == DRBD_D_OUTDATED)
+		return false;
+	for (c = 0; c < s->nconn; c++) {
+		const struct drbd_state_conn *conn = &s->conn[c];
+
+		if (conn->new.peer_role == DRBD_ROLE_PRIMARY)
+			mirror = !conn->async;
+		lags |= conn->async && primary;
+		lags |= !primary &&
+			(conn->new.cstate != DRBD_C_CONNECTED ||
+			 drbd_state_pd(s, d, c)->new.repl != DRBD_R_ESTABLISHED);
+	}
+	return mirror && (lags || !s->nconn);
+}
+
 /*
  * The flags of device @d in the new state. They do not change without a disk or
  * while Negotiating. DRBD_MDF_AL_DISABLED is left as it is.
@@ -112,6 +135,8 @@ u32 drbd_md_device_flags(const struct drbd_state_vector *s, unsigned int d)
 	flags = md_primary_flags(flags, s, d) & ~DRBD_MDF_AL_CLEAN;
 	if (s->dev[d].md_v08)
 		return flags;
+	flags = md_assign_flag(flags, DRBD_MDF_SYNC_MIRROR,
+			       md_is_sync_mirror(s, d));
 	flags = md_assign_flag(flags, DRBD_MDF_PRIMARY_LOST_QUORUM,
 			       dev->primary_lost_quorum);
 	return md_assign_flag(flags, DRBD_MDF_HAVE_QUORUM, dev->have_quorum);

@@ -27,6 +27,8 @@
 #define DRBD_MDF_PRIMARY_LOST_QUORUM	BIT(9)
 /* a node that had quorum as the only member keeps it after a restart */
 #define DRBD_MDF_HAVE_QUORUM		BIT(10)
+/* Has followed a Primary with protocol C; some peer has A or B. */
+#define DRBD_MDF_SYNC_MIRROR		BIT(24)
 
 /* Device flags of version 8 that are peer flags in version 9 */
 #define DRBD_MDF_V08_CONNECTED_IND	BIT(2)

@@ -178,6 +178,7 @@ struct drbd_state_conn {
 	enum drbd_fencing fencing;
 	bool two_primaries;
 	bool verify_alg;	/* a verify algorithm is configured */
+	bool async;		/* protocol A or B */
 	bool allow_remote_read;
 	bool unmet;		/* it has never been Connected */
 	bool voted;		/* we have agreed to the peer's connect */

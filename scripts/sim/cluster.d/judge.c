@@ -237,10 +237,22 @@ static bool writer_gone(const struct io *w)
 static bool never_arrived(const struct io *w)
 {
 	const struct node *writer = w->life->node;
-	bool taken_over = false;
+	bool taken_over = false, mirrored = false;
 
 	for_each_member(n)
 		taken_over |= n != writer && n->view.primary;
+	/* A peer with protocol C has it, and no node with a weaker protocol takes over. */
+	for_each_member(n) {
+		bool sync = link_conf(writer->id, n->id).wire_protocol == DRBD_PROTOCOL_C;
+
+		if (n != writer && !sync && n->view.primary) {
+			mirrored = false;
+			break;
+		}
+		mirrored |= n != writer && sync && w->expected & ~w->failing & ID(n);
+	}
+	if (mirrored)
+		return false;
 	if (!taken_over && !writer_gone(w) && good(writer, w->vol))
 		return false;
 	for_each_id(id, w->expected | (PROTOCOL == DRBD_PROTOCOL_A ? w->offered & ~ID(writer) : 0)) {

@@ -382,7 +382,7 @@ static void packet_check_uuids(struct pipe *p, const struct drbd_wire_header *he
 	/* It would make the node that asks for a resync the source (resync.md 2.3, rule 9). An UpToDate one only answers. */
 	if (head->number == DRBD_P_UUIDS110)
 		from->misleading += (body.uuids.uuid_flags & crashed_asks) == crashed_asks &&
-				    world.net_conf.wire_protocol != DRBD_PROTOCOL_C && head->vnr < VOLUMES &&
+				    link_conf(p->from->peer, p->to->peer).wire_protocol != DRBD_PROTOCOL_C && head->vnr < VOLUMES &&
 				    from->view.vol[head->vnr].disk != DRBD_D_UP_TO_DATE;
 	/* An UpToDate disk would adopt the UUID although it is weak (resync.md 1.11). */
 	if (head->number == DRBD_P_CURRENT_UUID && p->role == DRBD_ROLE_PRIMARY && head->vnr < VOLUMES)

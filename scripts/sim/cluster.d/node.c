@@ -318,7 +318,7 @@ static bool configure_peer(struct life *life, int peer)
 					      address(life->serial, peer, life->node->id) };
 	struct drbd_peer_device_conf conf = world.peer_conf;
 	const struct drbd_option_change change = { .given = BIT_ULL(drbd_peer_device_options.count) - 1, .values = &conf };
-	struct drbd_net_conf net = world.net_conf;
+	struct drbd_net_conf net = link_conf(life->node->id, peer);
 	int rv;
 
 	snprintf(net.name, sizeof(net.name), "n%d", peer);
@@ -512,7 +512,7 @@ static int fence_peer(struct life *life, struct node *peer)
 			if (!world.blind_fencing && !has_good_data(n, v, peer))
 				return FENCE_FAILED;
 		if (peer->view.primary) {
-			if (world.net_conf.fencing_policy != DRBD_FENCING_RESOURCE_AND_STONITH || !draw(3))
+			if (link_conf(n->id, peer->id).fencing_policy != DRBD_FENCING_RESOURCE_AND_STONITH || !draw(3))
 				return FENCE_PRIMARY;
 			node_crash(peer);
 			shot = true;

@@ -90,6 +90,28 @@ static void do_option(struct step *s)
 		bad_schedule(s->text, "unknown option");
 }
 
+static struct step link_options[64];
+static int n_link_options;
+
+static void do_link_option(struct step *s)
+{
+	struct drbd_net_conf net;
+
+	if (n_link_options == ARRAY_SIZE(link_options) || !option_parse(s, &drbd_net_options, &net))
+		bad_schedule(s->text, "unknown option, or too many");
+	link_options[n_link_options++] = *s;
+}
+
+struct drbd_net_conf link_conf(int a, int b)
+{
+	struct drbd_net_conf net = world.net_conf;
+
+	for (struct step *s = link_options; s < link_options + n_link_options; s++)
+		if ((ID(s->node) | ID(s->peer)) == (1U << a | 1U << b))
+			option_parse(s, &drbd_net_options, &net);
+	return net;
+}
+
 static void do_set(struct life *life, struct step *s)
 {
 	union {
@@ -931,6 +953,7 @@ static const struct verb verbs[] = {
 	{ "volume", "#", "KiB; the default is one of 1 MiB", do_volume, .setup = true },
 	{ "unlink", "np", "no connection between these is configured", do_unlink, .setup = true },
 	{ "option", "ww", "any option of drbdsetup, in the kernel's units, on all nodes", do_option, .setup = true },
+	{ "link-option", "npww", "a net option, on both ends of one connection; give the weakest protocol and fencing with option", do_link_option, .setup = true },
 	{ "world", "w#", "{net,disk,helper}-latency in us (the mean; a delay is up to 20 times that), helper-minimum in us (added to it), attach-delay in us (after the first promotion, every second up connects first, and attaches at most that much later), net-buffer in KiB, net-buffer-bytes, spare-slots, protocol version, workers of a workqueue", do_world, .setup = true },
 	{ "allow", "w", "torn blocks; lossy: a failed flush drops the cache; overlap of requests; reckless: the last good disk may fail; "
 	  "blind: fence-peer does not check that its node has good data; "

@@ -86,6 +86,8 @@ struct replica {
 	u64 no_quorum_since;		/* a time, or 0 */
 };
 
+struct drbd_net_conf link_conf(int a, int b);
+
 struct node {
 	int id, boots;
 	bool diskless, external, cache, replaced;
