@@ -141,8 +141,9 @@ def test_stalled_link_does_not_hold_up_ahead(cluster):
     slow(lab[0], "256kbit")
     load = lab[0].spawn("fio --name=w --filename=/dev/drbd0 --direct=1 --ioengine=libaio --iodepth=32 --bs=512 "
                         "--rw=randwrite --io_size=48M")
-    # The new UUID needs a ping.
-    lab[0].wait_until("dmesg | sed -n '/-> Ahead/,$p' | grep -q 'new current UUID'")
+    # Each new UUID needs a ping. Once the socket is full, the states stay as they are.
+    lab[0].wait_until("drbdsetup status r0 | grep -q Ahead && "
+                      "[ $(drbdsetup status r0 --statistics | grep -o 'written:[0-9]*' | cut -d: -f2) -gt 16000 ]")
     lab[0].sh("tc qdisc change dev eth0 root netem loss 100%")
     load.check(300)
     assert "failed to accept data" in lab[0].sh("dmesg")

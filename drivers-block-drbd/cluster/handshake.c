@@ -571,14 +571,6 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 		     drbd_req_can_replay(dev, pd->conn->node_id);
 	result = drbd_diskless_compare(&dev->uuids, &env, pd->conn->node_id,
 				       &dev->exposed, io_error, can_replay);
-	/* Wait for a disk that has all completed writes, or for the demotion. */
-	if (env.role != DRBD_ROLE_PRIMARY)
-		dev->exposed.lagged[pd->conn->node_id] = 0;
-	else if (result == DRBD_EXPOSED_SAME &&
-		 !drbd_uuid_data_accessible(&env) &&
-		 drbd_uuid_equal(dev->exposed.lagged[pd->conn->node_id],
-				 dev->uuids.exposed))
-		result = DRBD_EXPOSED_RETRY;
 	/* discard-my-data: our exposed UUID has lost a split brain. */
 	if (result == DRBD_EXPOSED_DISCONNECT &&
 	    test_bit(DRBD_CONN_DISCARD_MY_DATA, &pd->conn->flags) &&
@@ -627,6 +619,29 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 	if (reverted || result == DRBD_EXPOSED_ADOPT)
 		drbd_uuids_reevaluate_state(pd, true);
 	return result == DRBD_EXPOSED_RELABEL;
+}
+
+/*
+ * A diskless Primary must not use a disk that may lack its completed writes.
+ * Wait until another disk has outdated that one, or for the demotion.
+ */
+static noinline_for_stack bool drbd_peer_lagged(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	u64 *lagged = &dev->exposed.lagged[pd->conn->node_id];
+	struct drbd_uuid_env env;
+
+	guard(spinlock_irq)(&dev->res->st.lock);
+	drbd_volume_uuid_env(dev, &env);
+	if (env.role != DRBD_ROLE_PRIMARY)
+		*lagged = 0;
+	if (!*lagged || env.disk >= DRBD_D_NEGOTIATING || !pd->uuids_valid ||
+	    !drbd_uuid_equal(*lagged, dev->uuids.exposed) ||
+	    !drbd_uuid_equal(*lagged, pd->uuids.current_uuid))
+		return false;
+	return pd->state.disk > DRBD_D_OUTDATED ||
+	       (pd->state.disk == DRBD_D_OUTDATED &&
+		!drbd_uuid_data_accessible(&env));
 }
 
 /* Will connecting to this diskless peer outdate our disk? */
@@ -749,6 +764,39 @@ static bool drbd_handshake_force_secondary(struct drbd_peer_device *pd,
 }
 
 /*
+ * A mirror must not overwrite a peer that is or follows a Primary. The latter
+ * may have yet to notice its loss, so wait for a ping before yielding.
+ * Returns true if the handshake must be repeated.
+ */
+static bool drbd_handshake_mirror_waits(struct drbd_peer_device *pd)
+{
+	struct drbd_connection *conn = pd->conn;
+	bool primary = pd->state.role == DRBD_ROLE_PRIMARY;
+	bool follows, yielded;
+	u64 flags;
+
+	guard(spinlock_irq)(&conn->res->st.lock);
+	if (!drbd_pd_state(pd) || !pd->uuids_valid ||
+	    pd->state.disk < DRBD_D_INCONSISTENT ||
+	    !drbd_uuid_equal(pd->uuids.current_uuid, pd->dev->uuids.current_uuid))
+		return false;
+	follows = primary || !(pd->uuids.flags & DRBD_UUID_FLAG_STABLE);
+	yielded = pd->mirror_yields;
+	pd->mirror_yields = true;
+	flags = drbd_volume_uuid_flags(pd);
+	pd->mirror_yields = false;
+	if (!follows || flags == drbd_volume_uuid_flags(pd)) {
+		pd->mirror_until = 0;
+		return yielded;
+	}
+	if (!pd->mirror_until)
+		pd->mirror_until = (jiffies + 2 * conn->conf.ping_int * HZ +
+				    conn->conf.ping_timeo * HZ / 10) | 1;
+	pd->mirror_yields = primary || time_after(jiffies, pd->mirror_until);
+	return !yielded;
+}
+
+/*
  * Only unacknowledged writes are resent after a suspension. A peer that has
  * rebooted may have lost the others with its cache, and needs a resync instead.
  * Returns true if that takes a reconnect.
@@ -861,6 +909,11 @@ static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 	spin_unlock_irq(&res->st.lock);
 	if (r.outcome == DRBD_OUTCOME_CONNECT && drbd_new_uuid_in_transit(pd))
 		pd->hs.outcome = DRBD_OUTCOME_RETRY;
+	if (r.outcome == DRBD_OUTCOME_CONNECT && drbd_peer_lagged(pd)) {
+		if (!drbd_handshake_log_suppressed(conn))
+			drbd_warn(pd, "may lack completed writes; waiting for another disk\n");
+		pd->hs.outcome = DRBD_OUTCOME_RETRY;
+	}
 	pd->hs_outdate = drbd_outdated_by_peer(pd);
 	if (r.outdate)
 		drbd_outdate_disk(pd->dev, "peer-uuids");
@@ -877,7 +930,7 @@ static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 	}
 	if (drbd_handshake_force_secondary(pd, disk) ||
 	    (pd->hs.outcome == DRBD_OUTCOME_CONNECT &&
-	     drbd_uuid_revise_claim(pd)))
+	     (drbd_handshake_mirror_waits(pd) || drbd_uuid_revise_claim(pd))))
 		pd->hs.outcome = DRBD_OUTCOME_RETRY;
 	if (r.outcome == DRBD_OUTCOME_CONNECT && drbd_peer_primary_overtaken(pd))
 		pd->hs.outcome = DRBD_OUTCOME_RETRY;
@@ -1048,6 +1101,8 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 		repl = DRBD_R_BEHIND;
 	else
 		repl = drbd_repl_from_peer_state(pd, own, repl, state, &neg);
+	if (last_disk <= DRBD_D_NEGOTIATING && drbd_peer_lagged(pd))
+		return -EAGAIN;
 	/* The peer is not told of a refusal, and its bitmap would override it. */
 	if (pd->attach_refused && last_disk == DRBD_D_NEGOTIATING &&
 	    state->conn == DRBD_R_WF_BITMAP_S && repl == DRBD_R_ESTABLISHED) {

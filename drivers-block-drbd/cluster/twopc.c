@@ -426,6 +426,27 @@ static void drbd_twopc_drop_half_open(struct drbd_resource *res,
 	drbd_connection_put(conn);
 }
 
+/*
+ * Catch up if @commit comes after we have given up on it. An attach waits for
+ * our UUIDs until we reconnect. An empty transaction outdates the far disks.
+ */
+static void drbd_twopc_late_commit(struct drbd_connection *conn,
+				   const struct drbd_twopc_msg *commit)
+{
+	struct drbd_resource *res = conn->res;
+	struct drbd_twopc_msg *msg = &res->cluster.tp.forgotten;
+
+	if (!msg->tid || msg->tid != commit->tid ||
+	    msg->initiator != commit->initiator)
+		return;
+	msg->tid = 0;
+	if (msg->initiator == conn->node_id &&
+	    FIELD_GET(DRBD_STATE_DISK, msg->value) == DRBD_D_NEGOTIATING)
+		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+	guard(spinlock_irq)(&res->st.lock);
+	drbd_cluster_queue_empty_twopc(res);
+}
+
 /* Is @msg part of a connect that we vote on, in a cluster with tiebreakers? */
 static bool drbd_twopc_may_join(const struct drbd_resource *res,
 				const struct drbd_twopc_env *env,
@@ -515,8 +536,10 @@ void drbd_cluster_packet(struct drbd_connection *conn,
 			drbd_conn_lost(conn, DRBD_C_PROTOCOL_ERROR);
 			return;
 		}
-		if (msg->cmd == DRBD_TWOPC_COMMIT)
+		if (msg->cmd == DRBD_TWOPC_COMMIT) {
 			drbd_twopc_drop_half_open(res, msg);
+			drbd_twopc_late_commit(conn, msg);
+		}
 		spin_lock_irq(&res->st.lock);
 		drbd_twopc_fill_env(res, &env);
 		env.known_volume = msg->volume == DRBD_NO_VOLUME ||
@@ -777,6 +800,31 @@ void drbd_cluster_readers_closed(struct drbd_resource *res)
 	}
 }
 
+/*
+ * The initiator may have a longer twopc-timeout, or may have got the last vote
+ * just in time. So after a YES to a new role or size, wait once more if the
+ * first parent can still bring the outcome. Others may be waiting for us.
+ */
+static bool drbd_twopc_extend_wait(struct drbd_resource *res)
+{
+	struct drbd_twopc *tp = &res->cluster.tp;
+	u32 mask = tp->msg.mask & (DRBD_STATE_ROLE | DRBD_STATE_CONN);
+
+	guard(spinlock_irq)(&res->st.lock);
+	if (tp->state != DRBD_TWOPC_REPLIED || tp->answer != DRBD_TWOPC_YES)
+		return false;
+	if (!(tp->parents & tp->awaited) ||
+	    (!tp->msg.resize && mask != DRBD_STATE_ROLE)) {
+		tp->forgotten = tp->msg;
+		return false;
+	}
+	tp->awaited = 0;
+	queue_delayed_work(drbd_twopc_wq,
+			   &res->cluster.timer[DRBD_TWOPC_TIMER_MAIN],
+			   msecs_to_jiffies(DRBD_TWOPC_OUTLAST_MS));
+	return true;
+}
+
 static void drbd_twopc_timer_expired(struct drbd_resource *res,
 				     enum drbd_twopc_timer timer)
 {
@@ -786,6 +834,8 @@ static void drbd_twopc_timer_expired(struct drbd_resource *res,
 	guard(mutex)(&cl->mutex);
 	/* Restarted while we waited, maybe for another transaction? */
 	if (delayed_work_pending(&cl->timer[timer]))
+		return;
+	if (timer == DRBD_TWOPC_TIMER_MAIN && drbd_twopc_extend_wait(res))
 		return;
 	drbd_twopc_event_begin(res, &env);
 	drbd_twopc_expired(&cl->tp, &env, cl->timer_tid[timer], timer,

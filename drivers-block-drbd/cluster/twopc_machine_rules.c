@@ -976,6 +976,7 @@ static void twopc_join(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 
 	twopc_begin(tp, DRBD_TWOPC_CHECKING, msg);
 	tp->parents = drbd_node_mask(from);
+	tp->awaited = tp->parents;
 	tp->scope = drbd_twopc_scope(tp->me, msg, env->connected,
 				     env->connecting, env->known_volume);
 	twopc_add_timer(acts, DRBD_TWOPC_TIMER_MAIN,

@@ -532,8 +532,10 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 			  conn->link.version >= 119 &&
 			  pd->state.disk == DRBD_D_UP_TO_DATE);
 	/* We have all completed writes of a lost Primary; the peer may not. */
-	bool mirror = connecting && sd->md_flags & DRBD_MDF_SYNC_MIRROR &&
-		      drbd_crash_outranks_disks(conn) &&
+	bool mirror = (connecting || (attach && !(dev->write_failed & peer))) &&
+		      sd->md_flags & DRBD_MDF_SYNC_MIRROR &&
+		      sd->md_flags & DRBD_MDF_WAS_UP_TO_DATE &&
+		      !pd->mirror_yields && drbd_crash_outranks_disks(conn) &&
 		      drbd_device_is_stable(dev) &&
 		      drbd_oos_from_writes(dev, node);
 	bool crashed = sd->old.crashed_primary || mirror ||

@@ -707,6 +707,12 @@ static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 	unstable = target && !drbd_source_is_stable(pd);
 	crashed = target && pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY;
 	finished = !target && r->end_seen;
+	/* Only a resync within its site and generation leaves a mirror one. */
+	if (target && (pd->conn->conf.wire_protocol != DRBD_PROTOCOL_C ||
+		       !drbd_uuid_equal(pd->uuids.current_uuid,
+					dev->uuids.current_uuid)))
+		st->s.dev[drbd_states_dev(st, dev->volume)].md_flags &=
+			~DRBD_MDF_SYNC_MIRROR;
 	drbd_resync_propose_start(pd, target, admitted);
 	if (source_84) {
 		/* An 8.4 target does not report its new disk state. */

@@ -136,6 +136,8 @@ struct drbd_twopc {
 	/* ring of finished transactions of other nodes; tid 0 if unused */
 	struct drbd_twopc_done done[DRBD_TWOPC_MAX_DONE];
 	unsigned int next_done;	/* index of the oldest in @done */
+	/* last PREPARE that timed out after our YES; tid 0 if none */
+	struct drbd_twopc_msg forgotten;
 	/* stage; the following members are only valid if it is not idle */
 	enum drbd_twopc_state state;
 	/* PREPARE, with nodes_to_reach as this node has sent it */
@@ -156,6 +158,7 @@ struct drbd_twopc {
 	bool no_retry;		/* initiator: as requested */
 	unsigned int attempt;	/* initiator: as requested */
 	u64 parents;		/* participant: nodes that sent PREPARE */
+	u64 awaited;	/* participant: first parent, until we give up on it */
 	u64 answered;		/* participant: parents that got YES early */
 	enum drbd_twopc_scope scope; /* participant: scope of the change */
 	/* participant: nodes that are weak because this node is Primary */

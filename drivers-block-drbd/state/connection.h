@@ -567,6 +567,8 @@ struct drbd_connection {
  * @claim_later: ask drbd_uuid_claims_newer() again once the peer is stable
  * @discard_uuid: our current UUID at the connect command or the next attach
  * @no_claim: handshake: our bits for the peer are left to a recheck
+ * @mirror_yields: handshake: DRBD_MDF_SYNC_MIRROR does not count for this peer
+ * @mirror_until: when that begins, in jiffies, or 0
  * @catches_up: the resync from the peer is a reconciliation resync
  * @unreconciled: we would have been the source of a reconciliation, but another
  *   volume prevented it
@@ -635,6 +637,8 @@ struct drbd_peer_device {
 	bool claim_later;
 	u64 discard_uuid;
 	bool no_claim;
+	bool mirror_yields;
+	unsigned long mirror_until;
 	bool catches_up;
 	bool unreconciled;
 	bool reconciles_late;

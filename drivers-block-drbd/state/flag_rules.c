@@ -104,8 +104,7 @@ static bool md_is_sync_mirror(const struct drbd_state_vector *s, unsigned int d)
 	bool primary = drbd_state_peer_is_primary(s), lags = false;
 	unsigned int c;
 
-	if (s->new.role == DRBD_ROLE_PRIMARY ||
-	    s->dev[d].new.disk == DRBD_D_OUTDATED)
+	if (s->new.role == DRBD_ROLE_PRIMARY)
 		return false;
 	for (c = 0; c < s->nconn; c++) {
 		const struct drbd_state_conn *conn = &s->conn[c];
