@@ -113,6 +113,11 @@ static void drbd_state_refresh_peer(struct drbd_states *st,
 			!drbd_conn_is_84(pd->conn);
 	sp->lags = pd->uuids_valid && drbd_peer_lags_exposed(pd);
 	sp->stable = pd->uuids_valid && pd->uuids.flags & DRBD_UUID_FLAG_STABLE;
+	/* The next loss of a Primary needs a wait of its own. */
+	if (sp->old.repl != DRBD_R_OFF || drbd_state_peer_is_primary(&st->s)) {
+		pd->mirror_yields = false;
+		pd->mirror_until = 0;
+	}
 }
 
 static void drbd_state_refresh_inputs(struct drbd_states *st)

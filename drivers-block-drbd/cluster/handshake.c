@@ -773,7 +773,6 @@ static bool drbd_handshake_mirror_waits(struct drbd_peer_device *pd)
 	struct drbd_connection *conn = pd->conn;
 	bool primary = pd->state.role == DRBD_ROLE_PRIMARY;
 	bool follows, yielded;
-	u64 flags;
 
 	guard(spinlock_irq)(&conn->res->st.lock);
 	if (!drbd_pd_state(pd) || !pd->uuids_valid ||
@@ -782,10 +781,9 @@ static bool drbd_handshake_mirror_waits(struct drbd_peer_device *pd)
 		return false;
 	follows = primary || !(pd->uuids.flags & DRBD_UUID_FLAG_STABLE);
 	yielded = pd->mirror_yields;
-	pd->mirror_yields = true;
-	flags = drbd_volume_uuid_flags(pd);
-	pd->mirror_yields = false;
-	if (!follows || flags == drbd_volume_uuid_flags(pd)) {
+	if (!follows || !drbd_mirror_outranks(pd) ||
+	    drbd_owes_crash_resync(pd, true)) {
+		pd->mirror_yields = false;
 		pd->mirror_until = 0;
 		return yielded;
 	}

@@ -496,6 +496,32 @@ static bool drbd_crash_outranks_disks(const struct drbd_connection *conn)
 	       conn->link.version >= 121;
 }
 
+/* Has the crash of a Primary left us with blocks to send to this peer? */
+bool drbd_owes_crash_resync(struct drbd_peer_device *pd, bool connecting)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	int d = drbd_states_dev(st, dev->volume);
+	int node = pd->conn->node_id;
+
+	return st->s.dev[d].old.crashed_primary ||
+	       (connecting && dev->crash_owed & drbd_node_mask(node) &&
+		drbd_oos_from_writes(dev, node));
+}
+
+/* We have all completed writes of a lost Primary; the peer may not. */
+bool drbd_mirror_outranks(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	u32 md = st->s.dev[drbd_states_dev(st, dev->volume)].md_flags;
+
+	return md & DRBD_MDF_SYNC_MIRROR && md & DRBD_MDF_WAS_UP_TO_DATE &&
+	       drbd_crash_outranks_disks(pd->conn) &&
+	       drbd_device_is_stable(dev) &&
+	       drbd_oos_from_writes(dev, pd->conn->node_id);
+}
+
 /*
  * The DRBD_UUID_FLAG_* for this peer that follow from the state, except STABLE
  * and SYNC_TARGET, which drbd_uuid_build_packet() adds.
@@ -531,16 +557,9 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 			 ((dev->write_failed | dev->orphaned) & peer &&
 			  conn->link.version >= 119 &&
 			  pd->state.disk == DRBD_D_UP_TO_DATE);
-	/* We have all completed writes of a lost Primary; the peer may not. */
 	bool mirror = (connecting || (attach && !(dev->write_failed & peer))) &&
-		      sd->md_flags & DRBD_MDF_SYNC_MIRROR &&
-		      sd->md_flags & DRBD_MDF_WAS_UP_TO_DATE &&
-		      !pd->mirror_yields && drbd_crash_outranks_disks(conn) &&
-		      drbd_device_is_stable(dev) &&
-		      drbd_oos_from_writes(dev, node);
-	bool crashed = sd->old.crashed_primary || mirror ||
-		       (connecting && dev->crash_owed & peer &&
-			drbd_oos_from_writes(dev, node));
+		      !pd->mirror_yields && drbd_mirror_outranks(pd);
+	bool crashed = mirror || drbd_owes_crash_resync(pd, connecting);
 	/* We attach, and a Primary already relies on the data of this peer. */
 	bool in_use = sd->old.disk == DRBD_D_NEGOTIATING &&
 		      pd->state.disk == DRBD_D_UP_TO_DATE &&

@@ -15,7 +15,7 @@
 	F(crash, 45) F(blackout, 15) F(admin, 25) F(detach, 15) F(invalidate, 8) F(verify, 10)		\
 	F(pause, 10) F(resize, 8) F(replace, 8) F(ioerror, 15) F(hang, 12) F(nomem, 8) F(reckless, 3)	\
 	F(kill, 10) F(autosb, 8) F(split, 15) F(crawl, 15) F(old, 0) F(v84, 0) F(relay, 0)	\
-	F(migratable, 0) F(late, 0)
+	F(migratable, 0) F(late, 0) F(remote, 0)
 
 #define AS_ENUM(name, chance)	F_##name,
 #define AS_ROW(name, chance)	{ #name, chance },
@@ -83,11 +83,25 @@ static void draw_tuning(void)
 		step("world spare-slots %d", one_of(1, 1, 4));
 }
 
+/* One disk has protocol A on all its links, and all other links have C. That rules out two Primaries and stonith. */
+static void draw_remote(void)
+{
+	int remote = below(disks);
+
+	step("option protocol A");
+	for (int i = 0; i < nodes; i++)
+		for (int j = 0; j < i; j++)
+			if (i != remote && j != remote)
+				step("link-option %d %d protocol C", ids[j], ids[i]);
+}
+
 static void draw_policies(void)
 {
-	bool stonith = has(fencing) && below(3);
+	bool stonith = has(fencing) && !has(remote) && below(3);
 
-	if (has(dual) || has(migratable)) {
+	if (has(remote)) {
+		draw_remote();
+	} else if (has(dual) || has(migratable)) {
 		step("option allow-two-primaries yes");
 	} else if (has(async) && (stonith || !below(3))) {
 		step("option protocol B");
