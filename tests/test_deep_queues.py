@@ -1,11 +1,9 @@
 """Deep queues, and bitmaps that take long to send."""
 
-import re
 import time
 
 from test_congestion import slow
 from test_control_plane import bring_up, established, finish, long, skip_initial_sync, view, wait_view
-from test_data_plane import FAST, in_sync
 from test_full_activity_log import SCATTER, SLOTS, losses
 from test_full_activity_log import bring_up as bring_up_logs
 from test_large_bitmap import GIB, table
@@ -127,27 +125,4 @@ def test_own_slow_disk_keeps_the_peer(cluster):
     lab[0].sh("dmsetup resume sparse")
     load.check()
     assert not losses(lab[0])
-    finish(lab, resource)
-
-
-@long
-def test_stalled_link_does_not_hold_up_ahead(cluster):
-    """With a full transfer log, the first send timeout drops the peer, even with ko-count 0."""
-    lab, resource = bring_up(cluster, nodes=2, disks=(64 * MIB,), disk=FAST, capture=False, net={
-        "protocol": "A", "on-congestion": "pull-ahead", "congestion-fill": "16k", "sndbuf-size": "128k",
-        "ko-count": "0"})
-    lab.disturbed = True
-    skip_initial_sync(lab, resource)
-    resource.primary(lab[0])
-    # Stall only the data stream, which is the socket that has sent more.
-    sockets = lab[0].sh("dd if=/dev/zero of=/dev/drbd0 bs=8k count=1 oflag=direct && ss -HOtin state established")
-    ours, theirs, _ = max(re.findall(r":(\d+) +\S+:(\d+) .*bytes_sent:(\d+)", sockets), key=lambda row: int(row[2]))
-    lab[0].sh(f"tc qdisc add dev eth0 root handle 1: prio bands 2 priomap {'0 ' * 16} && "
-              "tc qdisc add dev eth0 parent 1:2 netem loss 100% && tc filter add dev eth0 parent 1: protocol ip "
-              f"flower ip_proto tcp src_port {ours} dst_port {theirs} classid 1:2")
-    lab[0].sh("fio --name=w --filename=/dev/drbd0 --direct=1 --ioengine=libaio --iodepth=32 --bs=512 --rw=randwrite "
-              "--io_size=40M", 180)
-    assert "failed to accept data" in lab[0].sh("dmesg")
-    slow(lab[0])
-    in_sync(lab, resource)
     finish(lab, resource)

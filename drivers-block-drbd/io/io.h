@@ -78,6 +78,12 @@ struct drbd_interval *drbd_interval_next(struct drbd_device *dev, u64 sector,
  * drbd_req_unlock().
  */
 
+/*
+ * A write completes before its P_OUT_OF_SYNC is sent. New writes wait while
+ * this many stay in the transfer log for that reason.
+ */
+#define DRBD_MAX_SETTLED	65536
+
 /**
  * struct drbd_req - an application request
  * @r: request state, local and per peer

@@ -700,9 +700,6 @@ static bool drbd_send_timed_out(struct drbd_transport *transport,
 	if (drbd_net_ops->waits_for_other_peer(conn) ||
 	    time_before64(get_jiffies_64(), conn->out.busy_until))
 		ko_count = 0;
-	else if (conn->res->nr_settled >= DRBD_MAX_SETTLED &&
-		 conn->conf.on_congestion != DRBD_CONGESTION_BLOCK)
-		ko_count = 1;	/* this peer must not hold up writes */
 	spin_unlock_irq(&conn->res->st.lock);
 	if (drbd_conn_cstate(conn) < DRBD_C_CONNECTING ||
 	    stream == DRBD_CONTROL_STREAM)

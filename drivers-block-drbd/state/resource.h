@@ -97,12 +97,6 @@ struct drbd_debugfs {
 	struct dentry *connections;
 };
 
-/*
- * A write completes before its P_OUT_OF_SYNC is sent. New writes wait while
- * this many stay in the transfer log for that reason.
- */
-#define DRBD_MAX_SETTLED	65536
-
 /**
  * struct drbd_resource - a set of devices replicated together
  * @refs: reference count
