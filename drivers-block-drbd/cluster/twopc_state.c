@@ -567,6 +567,13 @@ static void drbd_twopc_propose(struct drbd_resource *res,
 	    drbd_twopc_is_disconnect(msg) && !apply->initiator &&
 	    msg->target != res->node_id && hweight64(apply->primary_nodes) > 1)
 		drbd_cluster_queue_empty_twopc(res);
+	/*
+	 * Of two Primaries that disconnect, only the target is outdated. It may
+	 * still write through a third node, so outdate the initiator too.
+	 */
+	if (apply->outdate && st->s.old.role == DRBD_ROLE_PRIMARY &&
+	    drbd_twopc_is_disconnect(msg) && msg->target == res->node_id)
+		drbd_cluster_queue_empty_twopc(res);
 	if (apply->outdate)
 		drbd_state_outdate_weak_disks(&st->s, apply->primary_nodes);
 	else if (apply->confirm)
