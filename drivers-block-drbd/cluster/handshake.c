@@ -628,7 +628,7 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 static noinline_for_stack bool drbd_peer_lagged(struct drbd_peer_device *pd)
 {
 	struct drbd_device *dev = pd->dev;
-	u64 *lagged = &dev->exposed.lagged[pd->conn->node_id];
+	u64 *lagged = &dev->lagged[pd->conn->node_id];
 	struct drbd_uuid_env env;
 
 	guard(spinlock_irq)(&dev->res->st.lock);

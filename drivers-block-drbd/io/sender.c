@@ -1016,7 +1016,7 @@ static void drbd_note_lagging_peer(struct drbd_resource *res, int node)
 			continue;
 		drbd_request_for_each_peer(&req->r, other) {
 			if (req->r.net[other] & acks)
-				dev->exposed.lagged[node] = pd->uuids.current_uuid;
+				dev->lagged[node] = pd->uuids.current_uuid;
 		}
 	}
 }

@@ -164,6 +164,7 @@ struct drbd_read_counters {
  * @crash_owed: mask of peers that may differ because we crashed as Primary, or
  *   restarted while they stayed up [S]
  * @orphaned: peers that may lack writes of a lost Primary [S]
+ * @lagged: by node id, the generation of which it may lack completed writes [S]
  * @write_failed: peers that may differ in a write that has failed here [S]
  * @synced: peers that need a resync from us despite an equal current UUID: they
  *   may lack data that we got by resync or wrote as Primary [S]
@@ -304,6 +305,7 @@ struct drbd_device {
 	struct delayed_work refused_work;
 	u64 crash_owed;
 	u64 orphaned;
+	u64 lagged[DRBD_NODES];
 	u64 write_failed;
 	u64 synced;
 	unsigned int relays;

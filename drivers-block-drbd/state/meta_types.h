@@ -142,8 +142,6 @@ struct drbd_exposed_uuid {
 	u64 fallback;
 	/* by node id, a predecessor to send in the handshake instead, or 0 */
 	u64 offers[DRBD_NODES];
-	/* by node id, the generation of which it may lack completed writes */
-	u64 lagged[DRBD_NODES];
 	bool had_quorum;	/* at any time since the device was created */
 };
 
