@@ -50,7 +50,7 @@ def test_slow_link(cluster, policy):
 
 def test_small_writes_get_their_share(cluster):
     """One MiB of writes must not take as long as 256 resync replies."""
-    lab, resource = bring_up(cluster, nodes=2, disks=(20 * MIB, 64 * MIB),
+    lab, resource = bring_up(cluster, nodes=2, disks=(20 * MIB, 64 * MIB), capture=False,
                              volumes=((0, "/dev/vda"), (1, "/dev/vdb")),
                              disk={"c-plan-ahead": "0", "resync-rate": "40M"}, net={"sndbuf-size": "128k"})
     skip_initial_sync(lab, resource)
@@ -62,4 +62,7 @@ def test_small_writes_get_their_share(cluster):
     lab[0].sh("fio --name=w --filename=/dev/drbd0 --direct=1 --ioengine=libaio --bs=4k --rw=write --size=1M --iodepth=256", 40)
     assert view(resource, lab[0])[2][lab[1].name][2][1] == "SyncSource"
     slow(lab[0])
+    in_sync(lab, resource)
+    resource.secondary(lab[0])
+    assert_identical(resource)
     finish(lab, resource)
