@@ -14,7 +14,7 @@
 #define N1	1
 #define N2	2
 #define WR	DRBD_REQ_WRITE
-#define RA	DRBD_REQ_READ_AHEAD
+#define RA	DRBD_REQ_NO_RETRY
 
 static u32 ev(struct drbd_request *req, int node, enum drbd_request_event event)
 {

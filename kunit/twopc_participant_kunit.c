@@ -666,6 +666,19 @@ static void twopc_resize_in_doubt_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_IN_DOUBT)->msg.volume, 5);
 }
 
+/* The initiator's twopc-timeout can be up to 60 s, whatever ours is. */
+static void twopc_outdate_in_doubt_test(struct kunit *test)
+{
+	struct bench *b = test->priv;
+
+	b->env.connected = 0x1;
+	prepare(b, 0, 0, 1, NOV, 0x1f0 | DRBD_STATE_PDSK, 0x10 | DRBD_D_OUTDATED << 13);
+	KUNIT_EXPECT_GT(test, act(b, DRBD_TWOPC_START_TIMER)->ms, 60000);
+	checked(b, DRBD_SS_SUCCESS);
+	drbd_twopc_expired(&b->tp, &b->env, b->tid, DRBD_TWOPC_TIMER_MAIN, &b->acts);
+	KUNIT_EXPECT_NOT_NULL(test, act(b, DRBD_TWOPC_IN_DOUBT));
+}
+
 /* A resize is forwarded before it is applied. */
 static void twopc_resize_participant_test(struct kunit *test)
 {
@@ -847,6 +860,7 @@ static struct kunit_case twopc_participant_cases[] = {
 	KUNIT_CASE(twopc_abort_all_test),
 	KUNIT_CASE(twopc_late_test),
 	KUNIT_CASE(twopc_resize_in_doubt_test),
+	KUNIT_CASE(twopc_outdate_in_doubt_test),
 	KUNIT_CASE(twopc_resize_participant_test),
 	KUNIT_CASE(twopc_garbage_test),
 	{}

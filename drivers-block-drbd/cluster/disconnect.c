@@ -113,7 +113,7 @@ static int drbd_outdating_peer(int me, const struct drbd_twopc_msg *msg)
 		return DRBD_NO_NODE;
 	if (msg->initiator == me && msg->mask & DRBD_STATE_DISK)
 		return msg->target;
-	if (drbd_twopc_evicts(msg, me))
+	if (drbd_twopc_outdates(msg, me))
 		return msg->initiator;
 	return DRBD_NO_NODE;
 }

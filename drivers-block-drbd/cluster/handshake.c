@@ -764,9 +764,9 @@ static bool drbd_handshake_force_secondary(struct drbd_peer_device *pd,
 }
 
 /*
- * A mirror must not overwrite a peer that is or follows a Primary. The latter
- * may have yet to notice its loss, so wait for a ping before yielding.
- * Returns true if the handshake must be repeated.
+ * DRBD_MDF_SYNC_MIRROR must not make us the source for a peer that is Primary
+ * or connected to one. That connection may be dead already, so wait for a ping
+ * timeout before ignoring the flag. Returns true to repeat the handshake.
  */
 static bool drbd_handshake_mirror_waits(struct drbd_peer_device *pd)
 {

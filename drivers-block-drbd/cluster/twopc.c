@@ -174,7 +174,7 @@ static void drbd_volumes_twopc_ended(struct drbd_resource *res)
 /*
  * The silent peer may be waiting for a node that we have lost, and DRBD 9.3
  * never drops that one. A Primary must not risk its quorum on a guess. The
- * nodes in @agreed have voted yes, so nobody is waiting for them.
+ * nodes in @agreed have voted YES, so they cannot be the cause.
  */
 static bool drbd_primary_lacks_peer(const struct drbd_state_vector *s,
 				    u64 agreed)
@@ -362,9 +362,12 @@ static void drbd_twopc_run_actions(struct drbd_resource *res,
 		mutex_lock(&cl->role_mutex);
 	WRITE_ONCE(cl->action_task, current);
 	do {
-		drbd_outdate_early(res, NULL);
+		/* Do not undo it before an action that outdates for good. */
+		if (!cl->leaving)
+			drbd_outdate_early(res, NULL);
 		for (i = 0; i < cl->acts.n; i++)
 			drbd_twopc_run_action(res, &cl->acts.action[i], f);
+		drbd_outdate_early(res, NULL);
 	} while (drbd_twopc_next_actions(res, f));
 	WRITE_ONCE(cl->action_task, NULL);
 	if (role)

@@ -827,7 +827,7 @@ static void twopc_end_undecided(struct drbd_twopc *tp,
 	int repl = drbd_twopc_conn_value(&tp->msg);
 
 	if (tp->state == DRBD_TWOPC_REPLIED && tp->answer == DRBD_TWOPC_YES &&
-	    (tp->msg.resize || drbd_twopc_evicts(&tp->msg, tp->me) ||
+	    (tp->msg.resize || drbd_twopc_outdates(&tp->msg, tp->me) ||
 	     (tp->msg.target == tp->me &&
 	      (repl == DRBD_R_STARTING_SYNC_S || repl == DRBD_R_STARTING_SYNC_T))))
 		twopc_add_action(acts, DRBD_TWOPC_IN_DOUBT)->msg = tp->msg;
@@ -980,7 +980,7 @@ static void twopc_join(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 	tp->scope = drbd_twopc_scope(tp->me, msg, env->connected,
 				     env->connecting, env->known_volume);
 	twopc_add_timer(acts, DRBD_TWOPC_TIMER_MAIN,
-			drbd_twopc_evicts(msg, tp->me) ? DRBD_TWOPC_OUTLAST_MS :
+			drbd_twopc_outdates(msg, tp->me) ? DRBD_TWOPC_OUTLAST_MS :
 			env->twopc_timeout * 100);
 	if (tp->scope == DRBD_TWOPC_NOT_LOCAL) {
 		local.rv = twopc_check_far_promotion(env, from, msg);

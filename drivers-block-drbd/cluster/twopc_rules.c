@@ -334,7 +334,7 @@ void drbd_twopc_merge(struct drbd_twopc_reply *sum,
 }
 
 /* Does @msg disconnect the initiator from @node, and outdate that node? */
-bool drbd_twopc_evicts(const struct drbd_twopc_msg *msg, int node)
+bool drbd_twopc_outdates(const struct drbd_twopc_msg *msg, int node)
 {
 	return drbd_twopc_is_disconnect(msg) && msg->target == node &&
 	       msg->mask & DRBD_STATE_PDSK;

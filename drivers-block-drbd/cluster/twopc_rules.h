@@ -244,6 +244,6 @@ void drbd_twopc_84_replied(struct drbd_twopc *tp,
 /* Longer than any twopc-timeout that the initiator may have */
 #define DRBD_TWOPC_OUTLAST_MS	65000
 
-bool drbd_twopc_evicts(const struct drbd_twopc_msg *msg, int node);
+bool drbd_twopc_outdates(const struct drbd_twopc_msg *msg, int node);
 
 #endif

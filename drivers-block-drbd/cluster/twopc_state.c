@@ -609,7 +609,7 @@ void drbd_twopc_drop_peer(struct drbd_resource *res, int node,
 	struct drbd_connection *conn;
 
 	if (drbd_twopc_conn_value(msg) <= DRBD_R_ESTABLISHED &&
-	    !drbd_twopc_evicts(msg, res->node_id))
+	    !drbd_twopc_outdates(msg, res->node_id))
 		return;
 	conn = drbd_connection_find(res, node);
 	if (!conn)

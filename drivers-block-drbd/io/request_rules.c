@@ -360,7 +360,7 @@ static void req_state_event(struct drbd_request_change *to,
 }
 
 /*
- * @state is any of DRBD_REQ_{WRITE,DISCARD,READ_AHEAD,IN_AL}. The submitter
+ * @state is any of DRBD_REQ_{WRITE,DISCARD,NO_RETRY,IN_AL}. The submitter
  * holds a reference until DRBD_REQ_EV_SUBMITTED or DRBD_REQ_EV_POSTPONE.
  */
 void drbd_request_init(struct drbd_request *req, u32 state, u32 size)
@@ -785,7 +785,7 @@ static enum drbd_request_outcome
 req_outcome(const struct drbd_request *req,
 	    const struct drbd_request_verdict *verdict)
 {
-	bool retries = !(req->state & (DRBD_REQ_WRITE | DRBD_REQ_READ_AHEAD)) &&
+	bool retries = !(req->state & (DRBD_REQ_WRITE | DRBD_REQ_NO_RETRY)) &&
 		       req->state & DRBD_REQ_ON_LOG &&
 		       !drbd_error_is_request_fault(req->error);
 

@@ -60,7 +60,7 @@ enum drbd_request_bits {
 	DRBD_REQ_LOCAL_ABORTED = BIT(3),	/* forced detach or timeout */
 	DRBD_REQ_WRITE = BIT(4),
 	DRBD_REQ_DISCARD = BIT(5),		/* discard or write-zeroes */
-	DRBD_REQ_READ_AHEAD = BIT(6),
+	DRBD_REQ_NO_RETRY = BIT(6),		/* a read that may just fail */
 	DRBD_REQ_IN_AL = BIT(7),		/* holds activity log extents */
 	/* is or was in the transfer log, or is a local read that may retry */
 	DRBD_REQ_ON_LOG = BIT(8),

@@ -260,9 +260,8 @@ static void drbd_req_local_complete(struct bio *bio)
 		goto out;
 	spin_lock_irqsave(&dev->res->st.lock, irq);
 	req->r.error = error;
-	/* Like readahead, it is not retried. */
 	if (final)
-		req->r.state |= DRBD_REQ_READ_AHEAD;
+		req->r.state |= DRBD_REQ_NO_RETRY;
 	if (req->r.state & DRBD_REQ_LOCAL_ABORTED)
 		drbd_req_hold_pages(req, false);
 	if (req->r.state & DRBD_REQ_WRITE)
@@ -891,7 +890,7 @@ static u32 drbd_req_initial_state(blk_opf_t op)
 	if (op_is_write(op))
 		return DRBD_REQ_WRITE |
 		       (drbd_op_discards_or_zeroes(op) ? DRBD_REQ_DISCARD : 0);
-	return op & REQ_RAHEAD ? DRBD_REQ_READ_AHEAD : 0;
+	return op & REQ_RAHEAD ? DRBD_REQ_NO_RETRY : 0;
 }
 
 static struct drbd_req *drbd_req_create(struct drbd_device *dev,

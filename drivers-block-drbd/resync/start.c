@@ -707,7 +707,7 @@ static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 	unstable = target && !drbd_source_is_stable(pd);
 	crashed = target && pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY;
 	finished = !target && r->end_seen;
-	/* Only a resync within its site and generation leaves a mirror one. */
+	/* An asynchronous source or a new generation invalidates the flag. */
 	if (target && (pd->conn->conf.wire_protocol != DRBD_PROTOCOL_C ||
 		       !drbd_uuid_equal(pd->uuids.current_uuid,
 					dev->uuids.current_uuid)))

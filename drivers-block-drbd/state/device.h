@@ -165,7 +165,7 @@ struct drbd_read_counters {
  *   restarted while they stayed up [S]
  * @orphaned: peers that may lack writes of a lost Primary [S]
  * @lagged: by node id, the generation of which it may lack completed writes [S]
- * @write_failed: peers that may differ in a write that has failed here [S]
+ * @write_failed: peers that may differ in a block that has failed here [S]
  * @synced: peers that need a resync from us despite an equal current UUID: they
  *   may lack data that we got by resync or wrote as Primary [S]
  *   Also those for which a &struct drbd_recheck has found a difference.
