@@ -993,6 +993,9 @@ bool drbd_close_half_open(struct drbd_resource *res)
 		if (restart)
 			drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
 	}
+	/* A Primary may have a fencing policy although we do not. */
+	scoped_guard(spinlock_irq, &res->st.lock)
+		fencing |= drbd_state_peer_is_primary(&res->st.s);
 	return !fencing || drbd_ping_peers(res);
 }
 
@@ -1311,13 +1314,64 @@ bool drbd_fence_peer(struct drbd_connection *conn)
 	return drbd_fence_apply_exit_code(conn, code, connects);
 }
 
+/* Are all peers connected, and all nodes Secondary? */
+static bool drbd_all_secondary(struct drbd_resource *res)
+{
+	const struct drbd_state_vector *s = &res->st.s;
+	unsigned int c;
+
+	guard(spinlock_irq)(&res->st.lock);
+	for (c = 0; c < s->nconn; c++) {
+		if (s->conn[c].old.peer_role != DRBD_ROLE_SECONDARY)
+			return false;
+	}
+	return s->old.role == DRBD_ROLE_SECONDARY;
+}
+
+/* Has the peer an Outdated disk that our UpToDate one does not resync? */
+static bool drbd_peer_left_outdated(struct drbd_connection *conn)
+{
+	struct drbd_peer_device *pd;
+	unsigned long i;
+
+	guard(spinlock_irq)(&conn->res->st.lock);
+	xa_for_each(&conn->peer_devices, i, pd) {
+		const struct drbd_state_pd *sp = drbd_pd_state(pd);
+
+		if (sp && sp->old.repl == DRBD_R_ESTABLISHED &&
+		    sp->old.disk == DRBD_D_OUTDATED &&
+		    drbd_req_disk(pd->dev) == DRBD_D_UP_TO_DATE)
+			return true;
+	}
+	return false;
+}
+
+/*
+ * A slow helper can outdate the peer after its return and our demotion. Only a
+ * handshake undoes that, so reconnect if no I/O or quorum is at stake. The
+ * peer's P_STATE may arrive after the helper has ended.
+ */
+static void drbd_undo_late_fencing(struct drbd_connection *conn)
+{
+	unsigned int ms = 100 * READ_ONCE(conn->conf.ping_timeo);
+	struct drbd_resource *res = conn->res;
+
+	wait_event_timeout(res->st.wait, !drbd_all_secondary(res) ||
+			   drbd_peer_left_outdated(conn), msecs_to_jiffies(ms));
+	if (drbd_peer_left_outdated(conn) && drbd_all_secondary(res)) {
+		drbd_info(conn, "peer was fenced after its return; reconnecting\n");
+		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+	}
+}
+
 /* The queued work owns a connection reference. */
 void drbd_fence_work(struct work_struct *work)
 {
 	struct drbd_connection *conn =
 		container_of(work, struct drbd_connection, fence_work);
 
-	drbd_fence_peer(conn);
+	if (!drbd_fence_peer(conn))
+		drbd_undo_late_fencing(conn);
 	drbd_connection_put(conn);
 }
 

@@ -175,8 +175,11 @@ enum drbd_rv drbd_twopc_propose_remote(struct drbd_states *st,
 		/*
 		 * A promotion does not say which disks it raises. A wrong guess
 		 * would raise our Outdated disk too, so wait for the P_STATE.
+		 * It cannot raise a volume that has no disk.
 		 */
-		if (all && st->s.ndev > 1 && pd->old.disk == DRBD_D_OUTDATED &&
+		if (all && st->s.ndev > 1 &&
+		    (pd->old.disk == DRBD_D_OUTDATED ||
+		     pd->old.disk <= DRBD_D_FAILED) &&
 		    drbd_twopc_role_value(msg) == DRBD_ROLE_PRIMARY)
 			continue;
 		/* Don't outdate a disk that is already in a worse state. */

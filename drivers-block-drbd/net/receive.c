@@ -72,7 +72,9 @@ void drbd_outdate_on_leave(struct drbd_connection *conn, int c)
 
 	lockdep_assert_held(&conn->res->st.lock);
 
-	if (sc->fencing == DRBD_FENCING_DONT_CARE && !s->quorum_on)
+	/* The Primary may have either option although we do not. */
+	if (sc->fencing == DRBD_FENCING_DONT_CARE && !s->quorum_on &&
+	    !conn->res->cluster.leaving)
 		return;
 	drbd_doubt_lost_target(conn, c);
 	if (!test_bit(DRBD_CONN_PEER_LEAVING, &conn->flags) ||

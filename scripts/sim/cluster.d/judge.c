@@ -103,7 +103,7 @@ static s64 first_missing(const struct node *n, const struct io *w, bool stable)
 
 static bool has(const struct node *n, const struct io *w)
 {
-	return !n->diskless && first_missing(n, w, false) == NONE;
+	return !no_disk(n, w->vol) && first_missing(n, w, false) == NONE;
 }
 
 static void expect_on(const struct node *n, const struct io *w, bool stable, const char *class, const char *when)
@@ -161,12 +161,12 @@ bool judge_is_stale(const struct node *n)
 	return n->life->overtaken;
 }
 
-static bool majority_of_disks(u32 nodes)
+static bool majority_of_disks(int vol, u32 nodes)
 {
 	int balance = 0;
 
 	for_each_member(n)
-		balance += n->diskless ? 0 : nodes & ID(n) ? 1 : -1;
+		balance += no_disk(n, vol) ? 0 : nodes & ID(n) ? 1 : -1;
 	return balance > 0;
 }
 
@@ -210,13 +210,13 @@ static void track_who_is_behind(int vol)
 		for_each_member(n)
 			if (n == p ? p->view.vol[vol].disk != DRBD_D_UP_TO_DATE :
 			    !replicates_to(p, vol, n->id) || (n->view.primary && !(n->view.connected & ID(p))))
-				n->vol[vol].behind = !n->diskless;
+				n->vol[vol].behind = !no_disk(n, vol);
 	}
 	for_each_member(n)
 		if (good(n, vol) && !n->vol[vol].behind)
 			current_disks |= ID(n);
-	in_minority[vol] &= !majority_of_disks(current_disks);
-	used_in_minority[vol] &= !majority_of_disks(current_disks);
+	in_minority[vol] &= !majority_of_disks(vol, current_disks);
+	used_in_minority[vol] &= !majority_of_disks(vol, current_disks);
 }
 
 /* ---- excuses ---- */
@@ -269,7 +269,7 @@ static bool never_arrived(const struct io *w)
 /* With protocol A, the last UpToDate disks of a diskless Primary may fail before they have stored a write. */
 static bool failed_before_stored(const struct io *w)
 {
-	if (PROTOCOL != DRBD_PROTOCOL_A || !w->life->node->diskless || !w->expected || w->expected & ~w->failing)
+	if (PROTOCOL != DRBD_PROTOCOL_A || !no_disk(w->life->node, w->vol) || !w->expected || w->expected & ~w->failing)
 		return false;
 	for_each_id(id, w->expected)
 		if (world.node[id]->view.vol[w->vol].disk > DRBD_D_FAILED || has(world.node[id], w))
@@ -316,7 +316,7 @@ static const struct drbd_uuids *uuids_of(const struct node *n, int vol)
 static bool has_newest_alone(const struct node *n, int vol)
 {
 	for_each_member(m)
-		if (m != n && !m->diskless &&
+		if (m != n && !no_disk(m, vol) &&
 		    (n->view.connected & ID(m) ? replicates_to(n, vol, m->id) : !uuids_of(n, vol)->slots[m->id].uuid))
 			return false;
 	return n->view.primary;
@@ -375,7 +375,7 @@ static void check_tracked(const struct io *w)
 		const struct drbd_uuids *ids;
 		s64 at;
 
-		if (n->diskless || n->view.vol[w->vol].disk != DRBD_D_UP_TO_DATE)
+		if (no_disk(n, w->vol) || n->view.vol[w->vol].disk != DRBD_D_UP_TO_DATE)
 			continue;
 		/* An aborted write may have got there; it takes a resync to repair that. */
 		at = first_missing(n, w, false);
@@ -394,7 +394,7 @@ static void track_last_good(struct node *n, int vol)
 	u32 blank = 0;
 
 	for_each_id(peer, n->view.connected)
-		reconciled &= world.node[peer]->diskless ||
+		reconciled &= no_disk(world.node[peer], vol) ||
 			      (n->view.vol[vol].repl[peer] == DRBD_R_ESTABLISHED && n->view.vol[vol].peer_disk[peer] == DRBD_D_UP_TO_DATE);
 	r->crashed_primary &= !reconciled;
 	for_each_id(peer, n->view.connected)
@@ -428,7 +428,7 @@ bool judge_needs_force(void)
 
 			members |= 1U << n->id;
 			any |= n->view.vol[v].disk == DRBD_D_UP_TO_DATE;
-			if (!n->diskless && r->last_good > (last ? last->vol[v].last_good : 0) &&
+			if (!no_disk(n, v) && r->last_good > (last ? last->vol[v].last_good : 0) &&
 			    drbd_uuid_equal(r->good_uuid, current_uuid_of(n, v)) && n->view.vol[v].disk == DRBD_D_OUTDATED)
 				last = n;
 		}
@@ -457,15 +457,15 @@ static bool all_in_one_generation(void)
 			return false;
 	for_each_member(n)
 		for_each_volume(v) {
-			if (!n->diskless && (!good(n, v) || n->vol[v].behind))
+			if (!no_disk(n, v) && (!good(n, v) || n->vol[v].behind))
 				return false;
 			for_each_id(peer, n->peers) {
 				const struct node *m = world.node[peer];
 
 				if (n->view.vol[v].repl[peer] != DRBD_R_ESTABLISHED || net_is_cut(n, m))
 					return false;
-				if (!m->diskless && (!replicates_to(n, v, peer) ||
-				    (!n->diskless && !drbd_uuid_equal(current_uuid_of(n, v), current_uuid_of(m, v)))))
+				if (!no_disk(m, v) && (!replicates_to(n, v, peer) ||
+				    (!no_disk(n, v) && !drbd_uuid_equal(current_uuid_of(n, v), current_uuid_of(m, v)))))
 					return false;
 			}
 		}
@@ -621,7 +621,7 @@ void judge_power_off(struct node *n)
 			disk_power_off(n, v);
 		n->vol[v].hit = moment();
 		for_each_member(m)
-			if (n->view.primary && good(n, v) && m != n && !m->diskless && replicates_to(n, v, m->id) &&
+			if (n->view.primary && good(n, v) && m != n && !no_disk(m, v) && replicates_to(n, v, m->id) &&
 			    !drbd_uuid_equal(disk_current_uuid(n, v), disk_current_uuid(m, v))) {
 				unsent_uuid |= ID(n);
 				new_generation_lost |= world.max_protocol < 124 || PROTOCOL == DRBD_PROTOCOL_A ||
@@ -685,7 +685,7 @@ void judge_replace(struct node *n)
 {
 	for_each_volume(v) {
 		for_each_member(m)
-			if (m != n && !m->diskless && (m->vol[v].behind || !good(m, v)))
+			if (m != n && !no_disk(m, v) && (m->vol[v].behind || !good(m, v)))
 				unguarded = "a node was replaced while another one was missing";
 		n->vol[v].behind = true;
 		n->vol[v].last_good = 0;
@@ -728,7 +728,7 @@ void judge_discard(u32 winners)
 		free(w->seen);
 		w->seen = NULL;
 		for_each_id(id, winners)
-			if (!world.node[id]->diskless && !has(world.node[id], w))
+			if (!no_disk(world.node[id], w->vol) && !has(world.node[id], w))
 				w->excuse = "a split brain was resolved";
 	}
 }
@@ -778,7 +778,7 @@ static bool refuses_crashed_primary(const struct node *n)
 /* "Recovery": with protocol A, a Primary without a good disk does not go on with peers that may lack writes which it has completed. */
 static bool is_ahead_of_all_disks(const struct node *n, int vol)
 {
-	bool may_lack = !n->diskless;
+	bool may_lack = !no_disk(n, vol);
 
 	if (PROTOCOL != DRBD_PROTOCOL_A || !n->view.primary || good_disks_of(n, vol))
 		return false;
@@ -909,8 +909,8 @@ static void note_use(const struct io *io)
 		return;
 	forked[io->vol] |= used_in_minority[io->vol] && stale(n, io->vol);
 	for_each_id(peer, world.res_opts.quorum && n->view.vol[io->vol].quorum ? n->view.connected : 0)
-		if (!world.node[peer]->diskless && !replicates_to(n, io->vol, peer))
-			used_in_minority[io->vol] |= !majority_of_disks(good_disks_of(n, io->vol));
+		if (!no_disk(world.node[peer], io->vol) && !replicates_to(n, io->vol, peer))
+			used_in_minority[io->vol] |= !majority_of_disks(io->vol, good_disks_of(n, io->vol));
 	if (!guarded() && !diverged[io->vol] && stale(io->life->node, io->vol)) {
 		say(1, "judge: %s is on a node that has missed writes; a split brain may follow", io_text(io));
 		diverged[io->vol] = true;
@@ -1083,7 +1083,7 @@ static void check_not_merged(const struct io *w)
 	if (!w->missed || !must_survive(w) || world.ruined)
 		return;
 	for_each_member(n)
-		back |= !n->diskless && w->missed->excuse == forced_away && has(n, w->missed) &&
+		back |= !no_disk(n, w->vol) && w->missed->excuse == forced_away && has(n, w->missed) &&
 			disk_stamp(n->vol[w->vol].data, w->missed->sector, false) == w->missed->id;
 	if (back || must_survive(w->missed))
 		failure("diverged data was merged", "%s was made without %s, and neither side was given up", io_text(w), io_text(w->missed));
@@ -1111,13 +1111,13 @@ static void check_write(struct io *w)
 		if (replicates_to(n, w->vol, peer) || n->view.vol[w->vol].repl[peer] == DRBD_R_AHEAD ||
 		    (PROTOCOL != DRBD_PROTOCOL_C && n->view.vol[w->vol].repl[peer] == DRBD_R_SYNC_SOURCE && good(world.node[peer], w->vol)))
 			w->expected |= 1U << peer;
-		else if (world.res_opts.quorum && !world.node[peer]->diskless)
-			in_minority[w->vol] |= !majority_of_disks(good_disks_of(n, w->vol));
+		else if (world.res_opts.quorum && !no_disk(world.node[peer], w->vol))
+			in_minority[w->vol] |= !majority_of_disks(w->vol, good_disks_of(n, w->vol));
 	for_each_id(id, w->expected)
 		if (world.node[id]->vol[w->vol].faulty)
 			w->failing |= 1U << id;
-	if (world.res_opts.quorum && !n->diskless && n->view.vol[w->vol].disk != DRBD_D_UP_TO_DATE)
-		in_minority[w->vol] |= !majority_of_disks(good_disks_of(n, w->vol));
+	if (world.res_opts.quorum && !no_disk(n, w->vol) && n->view.vol[w->vol].disk != DRBD_D_UP_TO_DATE)
+		in_minority[w->vol] |= !majority_of_disks(w->vol, good_disks_of(n, w->vol));
 	for_each_id(id, promised_disks(w))
 		expect_on(world.node[id], w, false, "write not replicated", "at its completion");
 	for_each_member(m) {
@@ -1299,7 +1299,7 @@ bool judge_at_rest(struct repair *repair)
 		for_each_member(n) {
 			u64 sectors = get_capacity(sim_minor_disk(minor_of(n->life, v))), at;
 
-			if (n->diskless)
+			if (no_disk(n, v))
 				continue;
 			first = first ?: n;
 			if (repair && !drbd_uuid_equal(current_uuid_of(first, v), current_uuid_of(n, v)))

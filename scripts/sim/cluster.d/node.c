@@ -203,7 +203,7 @@ u64 marked_sectors(void)
 	for_each_member(n)
 		for_each_id(peer, n->diskless || !n->life || !n->life->res ? 0 : n->peers)
 			for_each_volume(v)
-				if (!world.node[peer]->diskless && node_out_of_sync(n, v, peer, &sectors))
+				if (!no_disk(world.node[peer], v) && node_out_of_sync(n, v, peer, &sectors))
 					sum += sectors;
 	return sum;
 }
@@ -292,7 +292,7 @@ int node_attach(struct life *life, int vol, bool discard)
 	struct node *n = life->node;
 
 	node_look(n);
-	if (life->dead || n->diskless || n->view.vol[vol].disk != DRBD_D_DISKLESS || !disk_idle(&n->vol[vol]))
+	if (life->dead || no_disk(n, vol) || n->view.vol[vol].disk != DRBD_D_DISKLESS || !disk_idle(&n->vol[vol]))
 		return DRBD_NO_ERROR;
 	disk_apply_al(n, vol);
 	snprintf(conf.backing_dev, sizeof(conf.backing_dev), "/dev/%s/%d", life->name, vol);
@@ -327,10 +327,11 @@ static bool configure_peer(struct life *life, int peer)
 	rv = ADMIN(life, NONE, peer, new_path, &path);
 	if (!succeeded(rv) && rv != DRBD_ERR_LOCAL_AND_PEER_ADDR)
 		return false;
-	conf.bitmap = !world.node[peer]->diskless;
-	for_each_volume(v)
+	for_each_volume(v) {
+		conf.bitmap = !no_disk(world.node[peer], v);
 		if (!succeeded(ADMIN(life, v, peer, peer_device_options, &change)))
 			return false;
+	}
 	return true;
 }
 
@@ -341,14 +342,15 @@ static bool configure(struct life *life)
 
 	opts.node_id = life->node->id;
 	drbd_options_default(&drbd_device_options, &conf);
-	conf.intentional_diskless = life->node->diskless;
 	if (!succeeded(ADMIN(life, NONE, NONE, new_resource, &opts)))
 		return false;
 	if (!life->res)
 		life->res = drbd_nl_commands()->resource_get(life->name);
-	for_each_volume(v)
+	for_each_volume(v) {
+		conf.intentional_diskless = no_disk(life->node, v);
 		if (!succeeded(ADMIN(life, v, NONE, new_minor, &conf)))
 			return false;
+	}
 	for_each_id(peer, life->node->peers)
 		if (!configure_peer(life, peer))
 			return false;
@@ -519,7 +521,7 @@ static int fence_peer(struct life *life, struct node *peer)
 		}
 		done = true;
 		for_each_volume(v)
-			done &= peer->diskless || outdate_volume(peer, v);
+			done &= no_disk(peer, v) || outdate_volume(peer, v);
 	}
 	return !done ? FENCE_FAILED : shot ? FENCE_SHOT : FENCE_OUTDATED;
 }

@@ -34,7 +34,7 @@ const char *why_not_connected(void)
 				return UNREST("no rest: not connected", "n%d to n%d", n->id, peer);
 	for_each_member(n)
 		for_each_volume(v) {
-			if (!n->diskless && n->view.vol[v].disk < DRBD_D_INCONSISTENT)
+			if (!no_disk(n, v) && n->view.vol[v].disk < DRBD_D_INCONSISTENT)
 				return UNREST("no rest: a disk does not attach", "n%d/%d", n->id, v);
 			for_each_id(peer, n->peers)
 				if (n->view.vol[v].repl[peer] != DRBD_R_ESTABLISHED)
@@ -58,7 +58,7 @@ const char *why_not_in_sync(void)
 		if (!any)
 			return UNREST("no rest: no disk is UpToDate", "volume %d", v);
 		for_each_member(n)
-			if (!n->diskless && n->view.vol[v].disk != DRBD_D_UP_TO_DATE)
+			if (!no_disk(n, v) && n->view.vol[v].disk != DRBD_D_UP_TO_DATE)
 				return UNREST("no rest: a disk gets no resync", "n%d/%d is %s", n->id, v,
 					      drbd_disk_name(n->view.vol[v].disk));
 	}
@@ -112,7 +112,7 @@ static const char *why_bits_are_set(void)
 	for_each_member(n)
 		for_each_id(peer, n->diskless ? 0 : n->peers & ~(world.net_conf.wire_protocol == DRBD_PROTOCOL_A ? n->view.primaries : 0))
 			for_each_volume(v)
-				if (!world.node[peer]->diskless && !n->vol[v].verify_found && n->life && n->life->res &&
+				if (!no_disk(world.node[peer], v) && !n->vol[v].verify_found && n->life && n->life->res &&
 				    node_out_of_sync(n, v, peer, &sectors))
 					return UNREST(world.partial_mesh ? "bits stay set in a partial mesh" :
 						      n->view.primary ? "bits stay set on a Primary" :

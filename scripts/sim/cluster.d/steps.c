@@ -155,6 +155,11 @@ static void do_bitmap_block(struct step *s)
 	s->node->bitmap_block = s->number[0] << 10;
 }
 
+static void do_client(struct step *s)
+{
+	s->node->client |= BIT(s->number[0]);
+}
+
 static void do_volume(struct step *s)
 {
 	if (world.volumes < VOLUMES)
@@ -539,7 +544,7 @@ static void do_attach(struct life *life, struct step *s)
 
 /* Is this disk not needed? If so, the judge expects nothing more of it until the command has returned. */
 #define GIVE_UP(life, n, v, peer, op, ...) do {					\
-	if (!(n)->diskless && judge_give_up(n, v, #op)) {				\
+	if (!no_disk(n, v) && judge_give_up(n, v, #op)) {				\
 		ADMIN(life, v, peer, op, ##__VA_ARGS__);				\
 		sim_sleep(SEC);								\
 		(n)->vol[v].faulty = false;						\
@@ -550,7 +555,7 @@ static void do_detach(struct life *life, struct step *s)
 {
 	bool connected = s->node->view.connected;
 
-	if (!flag(s, "force") && !s->node->diskless && judge_set_aside(s->node, s->vol)) {
+	if (!flag(s, "force") && !no_disk(s->node, s->vol) && judge_set_aside(s->node, s->vol)) {
 		ADMIN(life, s->vol, NONE, detach, &(struct drbd_detach_parms){});
 		sim_sleep(SEC);
 	} else {
@@ -587,7 +592,7 @@ static void do_invalidate(struct life *life, struct step *s)
 
 static void do_invalidate_peer(struct life *life, struct step *s)
 {
-	if (!s->node->diskless && !judge_is_stale(s->node))
+	if (!no_disk(s->node, s->vol) && !judge_is_stale(s->node))
 		GIVE_UP(life, s->peer, s->vol, s->peer->id, invalidate_peer, !flag(s, "marked"));
 }
 
@@ -749,7 +754,7 @@ static void forget_job(struct life *life, void *arg)
 	node_look(n);
 	for_each_volume(v) {
 		n->vol[v].lost_track |= ok;
-		ok &= n->diskless || n->view.vol[v].disk >= DRBD_D_INCONSISTENT;
+		ok &= no_disk(n, v) || n->view.vol[v].disk >= DRBD_D_INCONSISTENT;
 	}
 	life->busy = false;
 	node_up(life, NULL);
@@ -950,6 +955,7 @@ static const struct verb verbs[] = {
 	{ "seed", "#", "decides all timing", .setup = true },
 	{ "node", "# [diskless] [external] [cache]", "a node id; external metadata; a volatile cache", do_node, .setup = true },
 	{ "bitmap-block", "n#", "KiB per bit in its metadata; the default is 4", do_bitmap_block, .setup = true },
+	{ "client", "n#", "this volume is intentionally diskless there; not for the lowest node id with a disk", do_client, .setup = true },
 	{ "volume", "#", "KiB; the default is one of 1 MiB", do_volume, .setup = true },
 	{ "unlink", "np", "no connection between these is configured", do_unlink, .setup = true },
 	{ "option", "ww", "any option of drbdsetup, in the kernel's units, on all nodes", do_option, .setup = true },
@@ -1169,7 +1175,7 @@ static bool app_is_open(const struct life *life)
 static bool needs_adjust(const struct node *n)
 {
 	for_each_volume(v)
-		if (!n->diskless && n->view.vol[v].disk == DRBD_D_DISKLESS)
+		if (!no_disk(n, v) && n->view.vol[v].disk == DRBD_D_DISKLESS)
 			return true;
 	return !n->life || !n->life->configured || n->view.standalone;
 }
@@ -1298,7 +1304,7 @@ static const char *why_not_discarded(void)
 	for_each_volume(v)
 		if (winner->view.vol[v].repl[victim->id] != DRBD_R_ESTABLISHED ||
 		    victim->view.vol[v].repl[winner->id] != DRBD_R_ESTABLISHED ||
-		    victim->view.vol[v].disk != DRBD_D_UP_TO_DATE)
+		    (!no_disk(victim, v) && victim->view.vol[v].disk != DRBD_D_UP_TO_DATE))
 			return UNREST("discard-my-data does not end a split brain", "n%d/%d against n%d", victim->id, v,
 				      winner->id);
 	return NULL;
@@ -1346,7 +1352,7 @@ static bool resolve_split_brain(void)
 			continue;
 		disks |= ID(n);
 		for_each_volume(v) {
-			if (n->view.vol[v].disk < DRBD_D_INCONSISTENT)
+			if (!no_disk(n, v) && n->view.vol[v].disk < DRBD_D_INCONSISTENT)
 				return false;
 			usable &= n->view.vol[v].disk == DRBD_D_UP_TO_DATE;
 		}

@@ -88,9 +88,12 @@ struct replica {
 
 struct drbd_net_conf link_conf(int a, int b);
 
+#define no_disk(n, v)	((n)->diskless || (n)->client & BIT(v))
+
 struct node {
 	int id, boots;
 	bool diskless, external, cache, replaced;
+	u32 client;			/* the volumes that are intentionally diskless, although others are not */
 	u32 bitmap_block;		/* bytes per bit */
 	u32 peers;			/* those in its configuration */
 	u32 writers;			/* peers whose writes may be in its cache */
