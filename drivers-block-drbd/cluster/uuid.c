@@ -911,7 +911,7 @@ static bool drbd_peer_outlived_us(struct drbd_peer_device *pd,
 				  const struct drbd_uuid_env *env)
 {
 	return pd->conn->conf.wire_protocol == DRBD_PROTOCOL_C &&
-	       env->role == DRBD_ROLE_SECONDARY && drbd_uuid_stable(env) &&
+	       env->role == DRBD_ROLE_SECONDARY &&
 	       pd->state.disk == DRBD_D_UP_TO_DATE &&
 	       pd->uuids.flags & DRBD_UUID_FLAG_RECONNECT &&
 	       !test_bit(DRBD_CONN_RECONNECT, &pd->conn->flags) &&
@@ -1022,6 +1022,9 @@ bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 			       drbd_node_mask(node);
 	/* Both returns below repeat the handshake if this changes the flags. */
 	pd->no_claim = drbd_recheck_suffices(pd, &env);
+	/* If blocks differ, trust the peer: our disk may be from a snapshot. */
+	pd->resync.lacks |= pd->no_claim && drbd_peer_outlived_us(pd, &env) &&
+			    !(dev->uncompared & drbd_node_mask(node));
 	/* From protocol 119 on, the better disk wins despite a claim. */
 	if (pd->hs.d.rule != DRBD_RULE_LOST_QUORUM ||
 	    env.disk > pd->state.disk ||
@@ -1050,7 +1053,7 @@ bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 		if (!dev->left_out)
 			dev->forgotten &= ~drbd_node_mask(node);
 	} else if (dev->synced & drbd_node_mask(node) &&
-		   drbd_peer_outlived_us(pd, &env)) {
+		   drbd_uuid_stable(&env) && drbd_peer_outlived_us(pd, &env)) {
 		dev->synced &= ~drbd_node_mask(node);
 		dev->crash_owed |= drbd_node_mask(node);
 	}

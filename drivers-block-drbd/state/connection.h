@@ -347,6 +347,7 @@ struct drbd_resync {
 	/* sectors requested (target) or sent (source), and not yet answered */
 	u32 in_flight;
 	u32 answered;		/* sectors answered since the last tick */
+	u64 recent;		/* see drbd_resync_window(); in sectors */
 	u64 tick;		/* time of the last tick, in nanoseconds */
 	u32 refill_level;	/* see &struct drbd_resync_budget */
 	u64 refill_time;	/* the rate allows no refill before, in ns */
@@ -405,7 +406,7 @@ struct drbd_resync {
 	/* bits set on entering WFBitMapT, if all are from an online verify */
 	u64 repair_bits;
 	struct drbd_recheck recheck;
-	/* the peer sent P_OUT_OF_SYNC: where bits are set, we lack its data */
+	/* where bits are set, we lack the peer's data, e.g. by P_OUT_OF_SYNC */
 	bool lacks;
 	u32 oos_queued;		/* source: P_OUT_OF_SYNC not yet sent */
 	bool uuids_due;		/* our UUIDs are to follow the last of those */

@@ -541,3 +541,33 @@ void disk_outdate(struct node *n, int vol)
 	sb.flags &= ~DRBD_MDF_WAS_UP_TO_DATE;
 	sb_write(n->vol[vol].meta, &sb, &area);
 }
+
+/* ---- snapshots; they do not go with "grow" ---- */
+
+static struct store *store_copy(struct store *to, const struct store *from)
+{
+	to = to ?: store_new(from->sectors, false);
+	store_flush(to);
+	for (u64 p = 0; p * PAGE_SECTORS < from->sectors; p++) {
+		free(to->now[p]);
+		to->now[p] = page_copy(from->now[p]);
+	}
+	return to;
+}
+
+void disk_snapshot(struct node *n)
+{
+	for (struct replica *r = n->vol; !n->diskless && r < n->vol + world.volumes; r++) {
+		r->saved_data = store_copy(NULL, r->data);
+		r->saved_meta = store_copy(NULL, r->meta);
+	}
+}
+
+void disk_restore(struct node *n, int vol)
+{
+	struct replica *r = &n->vol[vol];
+
+	store_copy(r->data, r->saved_data);
+	store_copy(r->meta, r->saved_meta);
+	r->restored_uuid = disk_current_uuid(n, vol);
+}

@@ -382,6 +382,8 @@ static void check_tracked(const struct io *w)
 		if (at == NONE || disk_stamp(n->vol[w->vol].data, at, false) == STAMP_GARBAGE)
 			continue;
 		ids = uuids_of(n, w->vol);
+		if (drbd_uuid_equal(ids->current_uuid, n->vol[w->vol].restored_uuid))
+			continue;
 		if (drbd_uuid_equal(ids->current_uuid, uuid) || drbd_uuid_in_history(ids->history, uuid))
 			expect_on(n, w, false, "write not tracked", "in its generation");
 	}

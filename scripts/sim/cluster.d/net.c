@@ -31,6 +31,7 @@ struct pipe {
 	size_t queued, unread;
 	size_t payload;		/* bytes until the next header is sent */
 	u64 last_due;
+	u64 busy_until;		/* when a throttled link has taken all that was sent */
 	bool app_data;		/* that payload belongs to a P_DATA */
 	bool ended, eof;
 	u32 role_tid, role_asked, role;	/* of the sender's last PREPARE for a role, and of its last such COMMIT */
@@ -58,9 +59,11 @@ struct endpoint {
 
 static bool blocked[DRBD_NODES][DRBD_NODES];
 static u64 small_until[DRBD_NODES][DRBD_NODES];
+static struct throttle { u64 kbit, delay; } throttles[DRBD_NODES][DRBD_NODES];
 static u64 stalled_until[DRBD_NODES][DRBD_NODES][DRBD_STREAMS];
 
 #define endpoint_of(t)	container_of(t, struct endpoint, transport)
+#define throttle_of(p)	(&throttles[(p)->to->peer][(p)->from->peer])
 #define wait_of(x)	((x)->life->net_wait[(x)->peer])
 
 static bool is_open(const struct socket_end *end)
@@ -92,6 +95,10 @@ static void pipe_push(struct pipe *p, struct chunk *c)
 		p->last_due = max(p->last_due, sim_now() + draw_delay(world.net_latency));
 	if (c->len > 1400 && p->stream == DRBD_DATA_STREAM)
 		p->last_due = max(p->last_due, small_until[p->to->peer][p->from->peer]);
+	if (throttle_of(p)->kbit) {
+		p->busy_until = max(p->busy_until, sim_now()) + c->len * 8 * MSEC / throttle_of(p)->kbit;
+		p->last_due = max(p->last_due, p->busy_until + throttle_of(p)->delay);
+	}
 	c->due = p->last_due + world.node[p->to->peer]->net_lag[p->from->peer][p->stream];
 	p->queued += c->len;
 	world.traffic += p->stream == DRBD_DATA_STREAM ? c->len : 0;
@@ -232,6 +239,12 @@ void net_block(int from, int to, bool block)
 void net_mtu(int a, int b, u64 ns)
 {
 	small_until[a][b] = small_until[b][a] = sim_now() + ns;
+}
+
+/* Each stream has this rate to itself, so pings do not queue behind data. */
+void net_throttle(int a, int b, u64 kbit, u64 rtt)
+{
+	throttles[a][b] = throttles[b][a] = (struct throttle){ kbit, rtt / 2 };
 }
 
 void net_stall(int from, int to, int stream, u64 ns)
@@ -701,7 +714,7 @@ static int net_send(struct drbd_transport *t, enum drbd_stream stream, struct io
 		expired = 0;
 		/* Only a payload is split, so that chunk_inspect() sees whole headers. */
 		if (p->payload > PAGE_SIZE)
-			len = min3(len, p->payload, (size_t)world.net_buffer);
+			len = min3(len, p->payload, (size_t)(throttle_of(p)->kbit ? 4 * PAGE_SIZE : world.net_buffer));
 		else if (!p->payload && from->is_bvec)	/* a header has its own segment */
 			len = from->bvec[from->iov_offset == from->bvec->bv_len].bv_len;
 		c = chunk_new(world.hostile ? min(len, packet_left(p, *from)) : len);

@@ -62,6 +62,8 @@ struct view {
 /* A volume on a node. Moments are values of moment(). */
 struct replica {
 	struct store *data, *meta;	/* the same if the metadata is internal */
+	struct store *saved_data, *saved_meta;	/* see disk_snapshot() */
+	u64 restored_uuid;		/* of a snapshot, which may lack writes of that generation */
 	u64 meta_known_at;		/* capacity when drbdmeta last found the superblock */
 	u64 data_sectors;
 	int armed[DISK_FAULTS];		/* so many requests are to fail */
@@ -191,6 +193,7 @@ struct world {
 	u64 net_latency, net_buffer, disk_latency, helper_latency, helper_minimum, attach_delay;
 	u64 max_protocol;		/* each node takes its peers for no newer than this */
 	bool day0, torn, lossy, overlap, reckless, may_force, recovery, blind_fencing, partial_mesh;
+	bool discarded;			/* a step has used --discard-my-data */
 	int hostile;			/* how dense the mutations are, up to 1000 */
 	int nomem;			/* allocations of 100 that fail */
 	u64 nomem_until;
@@ -234,6 +237,13 @@ char *plan_draw(u64 seed, const struct plan_limits *limits);
 /* steps.c */
 void schedule_run(char **lines, int count);
 void schedule_list_steps(FILE *to);
+void node_demote(struct life *life, bool force);
+void node_power_on(struct node *n);
+void world_blackout(void);
+void world_heal(void);
+
+/* end.c */
+void schedule_end(void);
 
 /* hostile.c */
 struct drbd_wire_link;
@@ -314,6 +324,7 @@ void net_init(void);
 void net_exit(void);
 u64 field_value(const u8 *at, int width);
 void net_block(int from, int to, bool blocked);
+void net_throttle(int a, int b, u64 kbit, u64 rtt);
 void net_mtu(int a, int b, u64 ns);
 void net_stall(int from, int to, int stream, u64 ns);
 void net_reset(struct life *life, int peer);
@@ -337,6 +348,8 @@ bool disk_is_consistent(struct node *n, int vol);
 u64 disk_current_uuid(struct node *n, int vol);
 void disk_apply_al(struct node *n, int vol);
 void disk_outdate(struct node *n, int vol);
+void disk_snapshot(struct node *n);
+void disk_restore(struct node *n, int vol);
 
 /* app.c */
 extern struct io **ios;

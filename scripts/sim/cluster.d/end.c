@@ -1,0 +1,400 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* What follows the last step of a schedule: the faults end, and everything has to come to rest */
+#include "world.h"
+
+static void unpause_job(struct life *life, void *force)
+{
+	struct view view = life->node->view;
+
+	if (view.suspended_by_user && (!view.suspended_by_fault || view.connected == life->node->peers || force))
+		ADMIN(life, 0, NONE, resume_io);
+	for_each_volume(v)
+		for_each_id(peer, view.vol[v].paused)
+			ADMIN(life, v, peer, resume_sync);
+}
+
+static void disconnect_job(struct life *life, void *unused)
+{
+	for_each_id(peer, life->node->peers)
+		ADMIN(life, NONE, peer, disconnect, true);
+}
+
+static void discard_job(struct life *life, void *winner)
+{
+	ADMIN(life, NONE, ((struct node *)winner)->id, connect, &(struct drbd_connect_parms){ .discard_my_data = true });
+}
+
+static void connect_job(struct life *life, void *peer)
+{
+	ADMIN(life, NONE, ((struct node *)peer)->id, connect, &(struct drbd_connect_parms){});
+}
+
+static void demote_job(struct life *life, void *force)
+{
+	node_demote(life, force);
+}
+
+static void force_job(struct life *life, void *unused)
+{
+	judge_force(life->node);
+	if (succeeded(ADMIN(life, NONE, NONE, primary, true)))
+		app_read_back(life, 32);
+}
+
+static void audit_job(struct life *life, void *unused)
+{
+	int rv = ADMIN(life, NONE, NONE, primary, false);
+
+	if (succeeded(rv))
+		app_read_back(life, 32);
+	else if (!world.partial_mesh && !life->node->view.primaries)
+		failure("no promotion at rest", "%s gets %d", life->name, rv);
+}
+
+static bool app_is_open(const struct life *life)
+{
+	for_each_volume(v)
+		if (life->open[v])
+			return true;
+	return false;
+}
+
+static bool needs_adjust(const struct node *n)
+{
+	for_each_volume(v)
+		if (!no_disk(n, v) && n->view.vol[v].disk == DRBD_D_DISKLESS)
+			return true;
+	return !n->life || !n->life->configured || n->view.standalone;
+}
+
+/* The operator's part. A Primary that has been overtaken cannot reconnect, and may need force. */
+static void operate(bool keep_primary, bool force)
+{
+	judge_observe();
+	for_each_member(n) {
+		if (needs_adjust(n))
+			node_power_on(n);
+		for_each_volume(v) {
+			if (!n->vol[v].outdated || n->view.connected != n->peers || job_pending(n->life))
+				continue;
+			n->vol[v].outdated = false;
+			if (n->view.vol[v].disk == DRBD_D_OUTDATED)
+				job_start(n->life, "disconnect", disconnect_job, NULL);
+		}
+		job_start(n->life, "resume", unpause_job, (void *)(long)(force && !n->view.primary));
+		if (n->view.primary ? !keep_primary : n->life->ios || app_is_open(n->life))
+			job_start(n->life, "secondary", demote_job, (void *)(long)(force && n->view.primary));
+	}
+}
+
+/* As "All disks Outdated" in guarantees.rst says. This excuses nothing: no write may be missing afterwards. */
+static void force_primary(void)
+{
+	struct node *chosen = NULL;
+	int candidates = 0;
+
+	for_each_member(n) {
+		bool usable = true;
+
+		for_each_volume(v)
+			usable &= n->view.vol[v].disk >= DRBD_D_OUTDATED;
+		if (usable && !draw(++candidates))
+			chosen = n;
+	}
+	world.may_force = false;
+	if (!chosen)
+		return;
+	say(1, "-- all disks are Outdated; n%d is promoted by force", chosen->id);
+	job_start(chosen->life, "primary", force_job, NULL);
+	wait_for(why_busy, 60 * SEC);
+}
+
+static const char *bits_class;
+static char bits_detail[300];
+
+/* Returns false if there is a split brain, or no good data. */
+static bool come_to_rest(bool keep_primary, const char *when)
+{
+	const char *why = NULL;
+
+	say(1, "-- %s", when);
+	for (int round = 0; round < 7 && !world.split_brain; round++) {
+		unsigned long changes = 0;
+		int primaries = 0;
+
+		/* A promotion that was still pending, across a partition, may have made a second Primary. */
+		for_each_member(n) {
+			primaries += n->view.primary;
+			if (keep_primary && ((n->life && n->life->failed) || primaries > 1))
+				return true;
+		}
+		for_each_member(n) {
+			bool force = round >= 2 && judge_failed_last(n);
+
+			if (keep_primary && (force || (round >= 2 && judge_must_demote(n))))
+				return true;
+			if (force && !primaries && !why_busy()) {
+				say(1, "-- n%d is promoted by force", n->id);
+				job_start(n->life, "primary", force_job, NULL);
+				break;
+			}
+		}
+		operate(keep_primary, round >= 2);
+		why = wait_for(why_not_at_rest, round < 6 ? 8 * SEC : 60 * SEC);
+		if (world.ruined && round >= 3)
+			return false;
+		if (why)
+			continue;
+		for_each_member(n)
+			changes += n->view.changes;
+		sim_sleep(2 * SEC);
+		judge_wait_for_backlog();
+		why = why_not_at_rest();
+		for_each_member(n)
+			changes -= n->view.changes;
+		if (!why && !changes)
+			break;
+		why = why ?: UNREST("no rest: states keep changing", "although all is in sync");
+	}
+	if (world.split_brain || world.ruined)
+		return false;
+	if (why && !why_not_connected() && judge_needs_force()) {
+		if (!world.may_force)
+			failure("no rest: it takes primary --force", "all disks are Outdated (%s)", when);
+		if (keep_primary)
+			return true;
+		force_primary();
+		return come_to_rest(false, "after primary --force");
+	}
+	/* Wrong data is the worse fault. */
+	for (struct repair repair = {}; (!why || !why_not_in_sync()) && !judge_at_rest(why ? NULL : &repair);) {
+		sim_sleep(2 * SEC);
+		why = wait_for(why_not_at_rest, 60 * SEC);
+	}
+	if (why)
+		unrest_failure(why, when);
+	/* That is harmless by comparison, and must not hide what else is wrong. */
+	if (!bits_class) {
+		bits_class = wait_for_recheck();
+		snprintf(bits_detail, sizeof(bits_detail), "%s (%s)", unrest, when);
+		if (bits_class && verbose)
+			say_line("judge: %s: %s", bits_class, bits_detail);
+	}
+	return true;
+}
+
+static struct node *winner, *victim;
+
+static const char *why_not_discarded(void)
+{
+	judge_observe();
+	for_each_volume(v)
+		if (winner->view.vol[v].repl[victim->id] != DRBD_R_ESTABLISHED ||
+		    victim->view.vol[v].repl[winner->id] != DRBD_R_ESTABLISHED ||
+		    (!no_disk(victim, v) && victim->view.vol[v].disk != DRBD_D_UP_TO_DATE))
+			return UNREST("discard-my-data does not end a split brain", "n%d/%d against n%d", victim->id, v,
+				      winner->id);
+	return NULL;
+}
+
+/* Until the handlers of the old connection have ended, connect is refused. They may still report the same split brain. */
+static const char *why_not_apart(void)
+{
+	judge_observe();
+	world.split_brain = false;
+	if (winner->view.standalone & BIT(victim->id) && victim->view.standalone & BIT(winner->id))
+		return NULL;
+	return UNREST("disconnect does not end in StandAlone", "n%d and n%d", victim->id, winner->id);
+}
+
+/* As split-brain.rst says; all other disks are victims. Returns false if no node has good data on all volumes. */
+static bool resolve_split_brain(void)
+{
+	int candidates = 0;
+	u32 disks = 0;
+	const char *why;
+
+	if (world.ruined || world.partial_mesh)
+		return false;
+	for (int round = 0; round < 2; round++) {
+		judge_observe();
+		for_each_member(n) {
+			job_start(n->life, "secondary", demote_job, (void *)(long)n->view.primary);
+			job_start(n->life, "disconnect", disconnect_job, NULL);
+			job_start(n->life, "resume", unpause_job, NULL);
+		}
+		sim_sleep(5 * SEC);
+		world.split_brain = false;
+		why = wait_for(why_busy, 60 * SEC);
+		if (why)
+			unrest_failure(why, "after a split brain");
+	}
+	judge_observe();
+	for_each_member(n) {
+		bool usable = true;
+
+		if (!n->life || !n->life->configured)
+			return false;
+		if (n->diskless)
+			continue;
+		disks |= ID(n);
+		for_each_volume(v) {
+			if (!no_disk(n, v) && n->view.vol[v].disk < DRBD_D_INCONSISTENT)
+				return false;
+			usable &= n->view.vol[v].disk == DRBD_D_UP_TO_DATE;
+		}
+		if (usable && !draw(++candidates))
+			winner = n;
+	}
+	if (!winner)
+		return false;
+	say(1, "-- the split brain is resolved in favor of n%d", winner->id);
+	judge_discard(ID(winner));
+	for_each_id(id, disks & ~ID(winner)) {
+		victim = world.node[id];
+		why = wait_for(why_not_apart, 60 * SEC);
+		if (why)
+			unrest_failure(why, "after a split brain");
+		job_start(victim->life, "connect", discard_job, winner);
+		job_start(winner->life, "connect", connect_job, victim);
+		why = wait_for(why_not_discarded, 30 * SEC);
+		if (why)
+			unrest_failure(why, "all are Secondary");
+	}
+	if (come_to_rest(false, "the split brain is resolved"))
+		return true;
+	if (world.split_brain)
+		failure("a split brain returns", "after all disks were resynced from n%d", winner->id);
+	return false;
+}
+
+static const char *why_not_gone(void)
+{
+	struct life *life;
+
+	list_for_each_entry(life, &world.lives, list)
+		if (!life->gone)
+			return UNREST("teardown hangs", "%s, in %s", life->name, job_pending(life) ?: "a forced command");
+	return NULL;
+}
+
+/* A promotion outdates the disks that the node has no link to, which may leave too few for any request. */
+static bool may_lack_redundancy(const struct node *n)
+{
+	for_each_member(other)
+		if (other != n && !other->diskless && !(n->peers & BIT(other->id)))
+			return world.res_opts.quorum_min_redundancy;
+	return false;
+}
+
+static void expel_job(struct life *life, void *left)
+{
+	disconnect_job(life, NULL);
+	*(u32 *)left &= ~ID(life->node);
+}
+
+/* The teardown would hide a hang that only a forced detach or a signal ends. */
+static void expel_hostile_peers(void)
+{
+	static u32 left;
+	u64 end = sim_now() + 120 * SEC;
+
+	for_each_member(n) {
+		left |= n->life ? ID(n) : 0;
+		if (n->life)
+			job_start(n->life, "disconnect", expel_job, &left);
+	}
+	for (; left; sim_sleep(100 * MSEC)) {
+		for_each_member(n)
+			left &= n->life ? ~0U : ~ID(n);
+		if (left && sim_now() > end)
+			failure("disconnect --force hangs", "on the nodes 0x%x", left);
+	}
+}
+
+static void finish(void)
+{
+	int primaries = 0, pick = draw(hweight32(world.nodes));
+	bool hostile = world.hostile, stale = false, apart = false, fine;
+	const char *why;
+
+	world.nomem = 0;
+	for_each_member(n) {
+		n->hangs_until = n->refuses_until = n->stuck_helper[0] = n->fence_exit = 0;
+		for_each_id(peer, n->peers)
+			net_throttle(n->id, peer, 0, 0);
+		for_each_id(peer, n->peers)
+			for (int stream = 0; stream < 2; stream++)
+				net_stall(n->id, peer, stream, 0);
+		for_each_volume(v)
+			memset(n->vol[v].armed, 0, sizeof(n->vol[v].armed));
+	}
+	world_heal();
+	wait_for(why_busy, 5 * SEC);
+	judge_observe();
+	for_each_member(n) {
+		primaries += n->view.primary;
+		stale |= n->view.primary && judge_is_stale(n);
+		apart |= n->view.connected != n->peers;
+	}
+	/* If the schedule has resolved it, the disks must be equal in the end. */
+	if (world.split_brain && !apart) {
+		judge_discard(world.nodes);
+		world.split_brain = false;
+	}
+	world.hostile = 0;
+	if (hostile)
+		expel_hostile_peers();
+	fine = !hostile;
+	if (fine && primaries == 1 && !stale && !world.partial_mesh)
+		fine = come_to_rest(true, "the faults have ended; the Primary stays");
+	fine = fine && come_to_rest(false, "the faults have ended; all are Secondary");
+	if (world.split_brain) {
+		if (world.recovery) {
+			sim_sleep(20 * SEC);
+			judge_each_side_equal();
+		}
+		if (!world.discarded)
+			judge_both_sides_kept();
+		fine = resolve_split_brain();
+	}
+	for_each_member(n) {
+		if (!fine || pick-- > 0 || may_lack_redundancy(n))
+			continue;
+		say(1, "-- n%d reads back", n->id);
+		job_start(n->life, "primary", audit_job, NULL);
+		why = wait_for(why_busy, 60 * SEC);
+		if (why)
+			unrest_failure(why, "reading back");
+		pick = DRBD_NODES;
+	}
+	say(1, "-- the end");
+	for_each_member(n) {
+		if (fine && n->life && draw(2)) {
+			job_start(n->life, "down", node_down, NULL);
+			why = wait_for(why_busy, 90 * SEC);
+			if (why)
+				unrest_failure(why, "at the end");
+		}
+	}
+	world.ruined = "the schedule has ended";
+	world_blackout();
+	world.split_brain = false;
+	why = wait_for(why_not_gone, 120 * SEC);
+	if (why)
+		unrest_failure(why, "at the end");
+}
+
+void schedule_end(void)
+{
+	finish();
+	world.count[N_SECONDS] = sim_now() / SEC;
+	/* Handlers of deleted resources */
+	sim_sleep(10 * SEC + 50 * world.helper_latency + 2 * world.helper_minimum);
+	net_exit();
+	sim_unload_driver();
+	if (sim_leaks(verbose ? stdout : NULL))
+		failure("memory leak", "%zu bytes", sim_allocated_bytes());
+	if (bits_class)
+		failure(bits_class, "%s", bits_detail);
+}
