@@ -880,7 +880,8 @@ static void after_send_uuids(const struct after_ctx *at)
 	bool stale = at->pd->uuids_stale && at->pd->old.repl == DRBD_R_OFF;
 
 	stale |= at->dev->new.disk >= DRBD_D_INCONSISTENT &&
-		 primary_neighbor_gone(at->s);
+		 (primary_neighbor_gone(at->s) ||
+		  drbd_state_adds_disk(at->s, at->d));
 	if (peer_established(at->pd) &&
 	    (any_ends_as_target(at) || stale || flips || exposes_newer(at)))
 		after_add(at, DRBD_DO_SEND_UUIDS);

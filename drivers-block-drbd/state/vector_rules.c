@@ -611,6 +611,24 @@ static bool node_cannot_be_newer(const struct drbd_state_vector *s,
 	return !bitmap || (slot & DRBD_MDF_PEER_OUTDATED);
 }
 
+/* Peers that lack a new disk in their configuration only learn of it from us. */
+bool drbd_state_adds_disk(const struct drbd_state_vector *s, unsigned int d)
+{
+	unsigned int c;
+
+	for (c = 0; c < s->nconn; c++) {
+		const struct drbd_state_conn *conn = &s->conn[c];
+		u32 slot = s->dev[d].slot_flags[conn->node_id];
+
+		if (conn->old.cstate == DRBD_C_STANDALONE &&
+		    conn->new.cstate == DRBD_C_UNCONNECTED &&
+		    slot & DRBD_MDF_HAVE_BITMAP &&
+		    !(slot & DRBD_MDF_PEER_DEVICE_SEEN))
+			return true;
+	}
+	return false;
+}
+
 /* May a Consistent disk become UpToDate? */
 bool drbd_state_may_be_up_to_date(const struct drbd_state_vector *s,
 				  unsigned int d)

@@ -369,6 +369,7 @@ struct drbd_state_clamp {
 };
 
 const struct drbd_state_clamp *drbd_repl_disk_limits(enum drbd_repl repl);
+bool drbd_state_adds_disk(const struct drbd_state_vector *s, unsigned int d);
 bool drbd_state_may_be_up_to_date(const struct drbd_state_vector *s,
 				  unsigned int d);
 bool drbd_state_foreign_primary(const struct drbd_state_vector *s,

@@ -829,6 +829,40 @@ static void do_remove(struct step *s)
 	world.nodes &= ~ID(n);
 }
 
+static void do_later(struct step *s)
+{
+	world.nodes &= ~ID(s->node);
+	for_each_member(n)
+		n->peers &= ~ID(s->node);
+}
+
+static void do_join(struct step *s)
+{
+	struct node *n = s->node;
+
+	n->peers = world.nodes & ~ID(n);
+	world.nodes |= ID(n);
+	judge_replace(n);
+	n->replaced = true;
+	for_each_volume(v)
+		if (!n->diskless)
+			disk_create(n, v, world.day0, false);
+	node_power_on(n);
+}
+
+static void do_conf(struct step *s)
+{
+	struct node *n = s->node;
+
+	n->peers |= BIT(s->number[0]);
+	if (!n->life)
+		return;
+	for (int i = 0; i < 600 && n->life->busy; i++)
+		sim_sleep(100 * MSEC);
+	n->life->configured = false;
+	node_power_on(n);
+}
+
 static void do_cut(struct step *s)
 {
 	net_block(s->node->id, s->peer->id, true);
@@ -1046,6 +1080,9 @@ static const struct verb verbs[] = {
 	{ "replace", "n [forget]", "by a node with new disks; after forget-peer, thin if the others are", do_replace },
 	{ "snapshot", "n", "of data and metadata", do_snapshot },
 	{ "rollback", "n", "crash, and restore the snapshot", do_rollback },
+	{ "later", "n", "not part of the cluster before join", do_later, .setup = true },
+	{ "join", "n", "boot with new disks; only this node has the new configuration", do_join },
+	{ "conf", "n#", "add that peer to the configuration, and adjust", do_conf },
 	{ "remove", "n [forget]", "del-peer on the others, one by one; fail if that is refused", do_remove },
 	{ "cut", "np [one-way]", "nothing passes, and nobody is told", do_cut },
 	{ "isolate", "n [reset]", "cut from all; with reset, all notice at once", do_isolate },
