@@ -182,6 +182,11 @@ static void diskless_rotate_once_test(struct kunit *test)
 	drbd_diskless_rotate_uuid(&f->ids, &f->env, &exposed, A, 1);
 	KUNIT_EXPECT_FALSE(test,
 			   drbd_diskless_must_rotate(&f->ids, &f->env, &exposed, true));
+	/* Node 1 has declined A. */
+	f->view[1].current_uuid = U;
+	KUNIT_EXPECT_TRUE(test,
+			  drbd_diskless_must_rotate(&f->ids, &f->env, &exposed, true));
+	f->view[1].current_uuid = A;
 	drbd_exposed_mark_shared(&exposed);
 	KUNIT_EXPECT_TRUE(test,
 			  drbd_diskless_must_rotate(&f->ids, &f->env, &exposed, true));

@@ -1358,6 +1358,11 @@ static void drbd_undo_late_fencing(struct drbd_connection *conn)
 
 	wait_event_timeout(res->st.wait, !drbd_all_secondary(res) ||
 			   drbd_peer_left_outdated(conn), msecs_to_jiffies(ms));
+	/* A promotion that we have agreed to may rely on our disk. */
+	guard(mutex)(&res->cluster.mutex);
+	if (res->cluster.tp.state != DRBD_TWOPC_IDLE &&
+	    drbd_twopc_role_value(&res->cluster.tp.msg) == DRBD_ROLE_PRIMARY)
+		return;
 	if (drbd_peer_left_outdated(conn) && drbd_all_secondary(res)) {
 		drbd_info(conn, "peer was fenced after its return; reconnecting\n");
 		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);

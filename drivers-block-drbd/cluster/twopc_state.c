@@ -235,7 +235,7 @@ static bool twopc_promotion_too_early(struct drbd_resource *res,
 		return false;
 	for (d = 0; d < s->ndev; d++) {
 		if (s->dev[d].old.disk == DRBD_D_CONSISTENT &&
-		    drbd_state_pd(s, d, c)->new.disk < DRBD_D_CONSISTENT)
+		    drbd_state_pd(s, d, c)->new.disk < DRBD_D_UP_TO_DATE)
 			return true;
 	}
 	return false;
@@ -417,6 +417,42 @@ static void drbd_outdate_indirect_peers(struct drbd_resource *res, u64 far)
 	}
 }
 
+static bool drbd_relies_on_tiebreaker(struct drbd_states *st)
+{
+	struct drbd_quorum_result result;
+	unsigned int d;
+
+	for (d = 0; d < st->s.ndev; d++) {
+		st->ops->quorum(st, d, 0, &result);
+		if (result.by_tiebreaker)
+			return true;
+	}
+	return false;
+}
+
+/*
+ * A node in @far that misses the COMMIT of our promotion may keep quorum
+ * through the same tiebreaker. So I/O waits, and that node stays a voter, until
+ * its vote on "primary-resume" proves that it got the COMMIT.
+ */
+static void drbd_twopc_track_far_nodes(struct drbd_resource *res, u64 far)
+{
+	struct drbd_cluster *cl = &res->cluster;
+	struct drbd_states *st = &res->st;
+
+	if (st->s.new.role != st->s.old.role)
+		cl->far_unconfirmed = 0;
+	if (cl->own->resume) {
+		far = cl->far_unconfirmed & cl->tp.reply.reachable_nodes;
+		cl->far_unconfirmed = 0;
+	} else if (far && drbd_relies_on_tiebreaker(st)) {
+		cl->far_unconfirmed = far;
+		st->s.new.resume_held = true;
+		return;
+	}
+	drbd_outdate_indirect_peers(res, far);
+}
+
 /* Without volumes, the target of a connect tells its role only in its vote. */
 static void drbd_twopc_set_peer_role(struct drbd_states *st, int peer,
 				     u64 primary_nodes)
@@ -535,8 +571,7 @@ static void drbd_twopc_propose(struct drbd_resource *res,
 						 apply->primary_nodes);
 		if (cl->own->modify)
 			cl->own->modify(res, cl->own, true);
-		if (apply->far_nodes)
-			drbd_outdate_indirect_peers(res, apply->far_nodes);
+		drbd_twopc_track_far_nodes(res, apply->far_nodes);
 	} else if (apply->scope != DRBD_TWOPC_NOT_LOCAL) {
 		struct drbd_connection *conn =
 			xa_load(&res->connections, msg->initiator);

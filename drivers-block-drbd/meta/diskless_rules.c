@@ -106,6 +106,11 @@ bool drbd_diskless_must_rotate(const struct drbd_uuids *ids,
 
 		if (!peer->configured || absent & drbd_node_mask(n))
 			continue;
+		/* It has declined our last UUID, and is UpToDate again. */
+		if (newest && drbd_uuid_connected(peer) && peer->uuids &&
+		    peer->disk == DRBD_D_UP_TO_DATE &&
+		    !drbd_peer_has_uuid(peer->uuids, ids->exposed))
+			return true;
 		if (absent_disk_may_have_uuid(peer, ids->exposed))
 			return true;
 		/* It may have got the UUID from another Primary since. */

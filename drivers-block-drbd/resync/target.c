@@ -939,9 +939,10 @@ static void drbd_resync_make_requests(struct drbd_peer_device *pd)
 	blocks = drbd_resync_controller_step(pd);
 	/*
 	 * As in DRBD 9.3, a thin resync requests at least one granule per tick,
-	 * even if that exceeds c-max-rate or the limit on requests in flight.
+	 * even if that exceeds c-max-rate or max-buffers, if the link keeps up.
 	 */
-	if (r->scan.discard_granularity && (refused || !blocks))
+	if (r->scan.discard_granularity && (refused || !blocks) &&
+	    READ_ONCE(r->in_flight) <= r->recent)
 		blocks = 1;
 	if (blocks)
 		drbd_resync_request_blocks(pd, blocks, unsuccessful);

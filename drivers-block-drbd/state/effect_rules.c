@@ -238,7 +238,7 @@ static bool wants_new_uuid(const struct drbd_state_vector *s, unsigned int d)
 
 	if (s->new.role == DRBD_ROLE_PRIMARY &&
 	    (s->old.role != DRBD_ROLE_PRIMARY || own_disk_recovers(s, d) ||
-	     own_disk_passed_on_error(s, d) ||
+	     own_disk_passed_on_error(s, d) || drbd_state_uuid_declined(s, d) ||
 	     (own_disk_fails(&s->dev[d]) &&
 	      (drbd_state_has_good_data(s, d, DRBD_OLD) ||
 	       drbd_state_has_good_data(s, d, DRBD_NEW)))))

@@ -88,6 +88,8 @@ struct drbd_cluster {
 	bool empty_running;	/* no longer due, but not committed yet */
 	/* a "primary-resume" transaction is due; under the state lock */
 	bool resume_due;
+	/* far nodes that may have missed our promotion; under the state lock */
+	u64 far_unconfirmed;
 	unsigned int attempt; /* failed attempts of the empty transaction */
 };
 

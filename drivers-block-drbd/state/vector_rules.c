@@ -848,6 +848,20 @@ bool drbd_state_peer_missed_uuid(const struct drbd_state_vector *s,
 	       !drbd_uuid_equal(pd->current_uuid, s->dev[d].exposed_uuid);
 }
 
+/* Does access to data return through a peer that lacks the exposed UUID? */
+bool drbd_state_uuid_declined(const struct drbd_state_vector *s, unsigned int d)
+{
+	const struct drbd_state_pd *pd;
+
+	drbd_state_for_each_pd(s, d, pd) {
+		if (drbd_repl_is_steady(pd->old.repl) &&
+		    pd->new.disk == DRBD_D_UP_TO_DATE &&
+		    !drbd_uuid_equal(pd->current_uuid, s->dev[d].exposed_uuid))
+			return !drbd_state_has_good_data(s, d, DRBD_OLD);
+	}
+	return false;
+}
+
 /*
  * Would a resync from peer @c roll back this Primary's writes?
  *
