@@ -247,6 +247,7 @@ static void drbd_state_compute_quorum(struct drbd_states *st, unsigned int d,
 		node->quorate = pd && pd->quorate;
 		node->joining = pd && pd->state.conn < DRBD_R_ESTABLISHED;
 		node->forced_out = sp->new.forced_out;
+		node->has_uuid = sp->current_uuid;
 		node->maybe_newer = pd && drbd_voter_may_be_newer(pd, sd, sp);
 	}
 	drbd_quorum_count(&self, nodes, &counts);

@@ -316,7 +316,11 @@ static enum drbd_rv drbd_try_set_role(struct drbd_resource *res,
 		up(&res->change);
 		return DRBD_SS_NOTHING_TO_DO;
 	}
-	rv = drbd_change_cluster(res, own);
+	/* The old Primary may have been lost while we waited. */
+	if (role->unpinged && !drbd_promote_state_settled(res))
+		rv = DRBD_SS_IN_TRANSIENT_STATE;
+	else
+		rv = drbd_change_cluster(res, own);
 	if (rv >= DRBD_SS_SUCCESS && !role->primary)
 		drbd_after_demote(res);
 	up(&res->change);

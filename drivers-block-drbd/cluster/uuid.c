@@ -323,10 +323,7 @@ drbd_trust_peers_again(struct drbd_peer_device *pd, bool exposed)
 	return env.role == DRBD_ROLE_PRIMARY ? same : 0;
 }
 
-/*
- * The new UUIDs may let a waiting disk make progress. @exposed: the caller has
- * just changed the exposed UUID, to follow this peer.
- */
+/* Let waiting disks progress. @exposed: the caller has changed that UUID. */
 void drbd_uuids_reevaluate_state(struct drbd_peer_device *pd, bool exposed)
 {
 	struct drbd_change chg;
@@ -349,7 +346,9 @@ void drbd_reconnect_if_attached_outdated(struct drbd_peer_device *pd,
 {
 	struct drbd_device *dev = pd->dev;
 
-	if (from != DRBD_D_NEGOTIATING || to != DRBD_D_OUTDATED)
+	if (to == DRBD_D_CONSISTENT ?
+	    from > DRBD_D_NEGOTIATING || drbd_peer_repl(pd) == DRBD_R_OFF :
+	    from != DRBD_D_NEGOTIATING || to != DRBD_D_OUTDATED)
 		return;
 	guard(spinlock_irq)(&dev->res->st.lock);
 	if (dev->res->st.s.old.role == DRBD_ROLE_PRIMARY &&

@@ -411,6 +411,11 @@ static bool drbd_req_untracked(struct drbd_req *req,
 	if (missed && req->dev->exposed.unconfirmed &&
 	    !drbd_epoch_reached(req->epoch, req->dev->exposed.epoch))
 		return true;
+	/* If it began on our disk, the UpToDate peers may still lack it. */
+	if (missed && ~io->stale &&
+	    !drbd_uuid_equal(req->uuid, req->dev->uuids.exposed) &&
+	    (req->uuid || !req->dev->res->cluster.had_two_primaries))
+		return true;
 	return missed && drbd_new_uuid_outstanding(req->dev);
 }
 
@@ -441,7 +446,9 @@ static void drbd_req_use_generation(struct drbd_req *req)
 		exposed->unacked = true;
 	else if (!exposed->unconfirmed ||
 		 drbd_epoch_reached(req->epoch, exposed->epoch) ||
-		 !drbd_uuid_equal(exposed->predecessors[0], exposed->last_used))
+		 !(drbd_uuid_equal(req->uuid, exposed->last_used) ||
+		   drbd_uuid_equal(exposed->predecessors[0],
+				   exposed->last_used)))
 		drbd_exposed_mark_used(exposed);
 }
 

@@ -195,6 +195,10 @@ void drbd_quorum_count(const struct drbd_quorum_self *self,
 			behind++;
 		if (vote >= DRBD_VOTE_OUTDATED && vote <= DRBD_VOTE_UNKNOWN)
 			absent = true;
+		/* The newer data that it has seen is on a detached disk. */
+		if (!diskless && vote == DRBD_VOTE_PRESENT &&
+		    nodes[i].maybe_newer && nodes[i].has_uuid)
+			absent = true;
 	}
 	/*
 	 * A disk that is Outdated or worse may have voted for a generation that

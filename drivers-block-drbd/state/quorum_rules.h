@@ -73,6 +73,7 @@ struct drbd_quorum_node {
 	bool forced_out;	/* see &struct drbd_pd_vals */
 	/* it may have newer data, but one of us has no disk to compare with */
 	bool maybe_newer;
+	bool has_uuid;		/* it has reported a current UUID */
 };
 
 struct drbd_quorum_counts {

@@ -236,11 +236,25 @@ static void request_apply(struct disk_request *rq)
 	}
 }
 
+/* A page that never held anything but zeroes is not allocated. */
+static bool lacks_space(const struct disk_request *rq, const struct replica *r)
+{
+	const struct bio *bio = rq->bio;
+
+	if (!r->pool || !op_is_write(bio_op(bio)) || bio_op(bio) == REQ_OP_DISCARD || (r->pool == POOL_FULL_DATA && is_metadata(rq)))
+		return false;
+	for (u64 at = bio->bi_iter.bi_sector; at < bio_end_sector(bio); at++)
+		if (r->pool == POOL_READ_ONLY || !rq->port->store->now[at / PAGE_SECTORS])
+			return true;
+	return false;
+}
+
 /* Called up to three times: for the flush, for the data, and to complete. */
 static void request_advance(struct sim_event *event)
 {
 	struct disk_request *rq = container_of(event, struct disk_request, event);
 	struct life *life = rq->port->life;
+	struct replica *r = &life->node->vol[rq->port->vol];
 	struct bio *bio = rq->bio;
 
 	if (life->dead) {
@@ -248,6 +262,15 @@ static void request_advance(struct sim_event *event)
 	} else if (life->node->hangs_until > sim_now()) {
 		sim_event_after(event, min(life->node->hangs_until - sim_now(), SEC) + draw(world.disk_latency + 1));
 		return;
+	} else if (rq->flushed && !rq->applied && lacks_space(rq, r)) {
+		if (r->pool_queues_until > sim_now()) {
+			sim_event_after(event, min(r->pool_queues_until - sim_now(), SEC) + draw(world.disk_latency + 1));
+			return;
+		}
+		judge_hit(life->node, rq->port->vol, is_metadata(rq) ? "no space for metadata" : "no space");
+		r->io_error = true;
+		bio->bi_status = BLK_STS_NOSPC;
+		request_say(rq, "write");
 	} else if (!rq->flushed || !rq->applied) {
 		if (rq->flushed) {
 			rq->applied = true;

@@ -326,8 +326,10 @@ static void finish(void)
 		for_each_id(peer, n->peers)
 			for (int stream = 0; stream < 2; stream++)
 				net_stall(n->id, peer, stream, 0);
-		for_each_volume(v)
+		for_each_volume(v) {
 			memset(n->vol[v].armed, 0, sizeof(n->vol[v].armed));
+			n->vol[v].pool = POOL_FREE;
+		}
 	}
 	world_heal();
 	wait_for(why_busy, 5 * SEC);

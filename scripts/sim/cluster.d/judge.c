@@ -663,6 +663,18 @@ bool judge_set_aside(struct node *n, int vol)
 	return true;
 }
 
+void judge_hit(struct node *n, int vol, const char *how)
+{
+	judge_observe();
+	say(1, "n%d/%d: %s", n->id, vol, how);
+	n->vol[vol].faulty = true;
+	n->vol[vol].only_flush_failed = n->vol[vol].io_error = false;
+	n->vol[vol].hit = moment();
+	/* A node without good data does not fence. */
+	if (!world.res_opts.quorum)
+		unguarded = how;
+}
+
 /* May this disk fail, or be given up? The last good one only in a reckless schedule. */
 bool judge_give_up(struct node *n, int vol, const char *how)
 {
@@ -672,13 +684,7 @@ bool judge_give_up(struct node *n, int vol, const char *how)
 			return false;
 		judge_ruin("the last good disk was lost");
 	}
-	say(1, "n%d/%d: %s", n->id, vol, how);
-	n->vol[vol].faulty = true;
-	n->vol[vol].only_flush_failed = n->vol[vol].io_error = false;
-	n->vol[vol].hit = moment();
-	/* A node without good data does not fence. */
-	if (!world.res_opts.quorum)
-		unguarded = how;
+	judge_hit(n, vol, how);
 	return true;
 }
 
@@ -1130,7 +1136,7 @@ static void check_write(struct io *w)
 		else if (m->view.vol[w->vol].disk != DRBD_D_INCONSISTENT)
 			kept = true;
 	}
-	if (hit && !kept)
+	if (hit && !kept && !world.pools)
 		judge_ruin("the only disk with a write failed as it completed");
 	else if (w->fua)
 		check_durable(w, w);

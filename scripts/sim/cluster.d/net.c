@@ -455,7 +455,7 @@ static int chunk_inspect(struct pipe *p, struct chunk *c)
 		for_each_volume(v)
 			sectors += world.sectors[v];
 		if (++world.count[N_PACKETS] > packets_to_connect() + 200 * n_ios + (4 + world.count[N_CRASHES]) * sectors +
-					       20 * world.count[N_MUTATED])
+					       20 * world.count[N_MUTATED] + world.verify_packets)
 			failure("no rest: endless traffic", "%llu packets, the last from %s to n%d",
 				world.count[N_PACKETS], p->from->life->name, p->from->peer);
 		if (head.number == DRBD_P_TWOPC_PREPARE)

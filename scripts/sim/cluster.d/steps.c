@@ -662,6 +662,7 @@ static void do_swap_disk(struct life *life, struct step *s)
 
 static void do_verify(struct life *life, struct step *s)
 {
+	world.verify_packets += 3 * world.sectors[s->vol] / 8;
 	ADMIN(life, s->vol, s->peer->id, start_verify, &(struct drbd_verify_parms){ 0, U64_MAX });
 }
 
@@ -903,6 +904,16 @@ static void do_fail(struct step *s)
 				   flag(s, "meta") ? FAIL_META : FAIL_WRITE] = s->number[0];
 }
 
+static void do_pool(struct step *s)
+{
+	world.pools = true;
+	for_each_volume(v) {
+		s->node->vol[v].pool = flag(s, "free") ? POOL_FREE : flag(s, "ro") ? POOL_READ_ONLY :
+				       flag(s, "meta") ? POOL_FULL : POOL_FULL_DATA;
+		s->node->vol[v].pool_queues_until = sim_now() + s->number[0] * MSEC;
+	}
+}
+
 static void do_fence_exit(struct step *s)
 {
 	s->node->fence_exit = s->number[0];
@@ -1094,6 +1105,8 @@ static const struct verb verbs[] = {
 	{ "stall", "np# [control]", "one stream in one direction, for ms", do_stall },
 	{ "mend", "np", "undo a cut", do_mend },
 	{ "heal", "", "undo all cuts, and boot all nodes", do_heal },
+	{ "pool", "n# [meta] [ro] [free]", "its thin pool is full, even for the last good disk: writes to new blocks hang for ms, then "
+	  "fail; meta: also of metadata; ro: all writes; free: no more", do_pool },
 	{ "fail", "nv# [read] [write] [flush] [meta]", "so many of the next such requests", do_fail },
 	{ "hang", "n#", "the disks, for ms", do_hang },
 	{ "fence-exit", "n#", "its fence-peer does nothing, and returns this", do_fence_exit },

@@ -61,6 +61,8 @@ struct view {
 
 /* A volume on a node. Moments are values of moment(). */
 struct replica {
+	enum { POOL_FREE, POOL_FULL_DATA, POOL_FULL, POOL_READ_ONLY } pool;
+	u64 pool_queues_until;		/* writes that lack space hang until then, and fail after */
 	struct store *data, *meta;	/* the same if the metadata is internal */
 	struct store *saved_data, *saved_meta;	/* see disk_snapshot() */
 	u64 restored_uuid;		/* of a snapshot, which may lack writes of that generation */
@@ -192,7 +194,8 @@ struct world {
 	struct drbd_peer_device_conf peer_conf;
 	u64 net_latency, net_buffer, disk_latency, helper_latency, helper_minimum, attach_delay;
 	u64 max_protocol;		/* each node takes its peers for no newer than this */
-	bool day0, torn, lossy, overlap, reckless, may_force, recovery, blind_fencing, partial_mesh;
+	bool day0, torn, lossy, overlap, pools, reckless, may_force, recovery, blind_fencing, partial_mesh;
+	u64 verify_packets;		/* a request, a reply and a result for each block that a step verifies */
 	bool discarded;			/* a step has used --discard-my-data */
 	int hostile;			/* how dense the mutations are, up to 1000 */
 	int nomem;			/* allocations of 100 that fail */
@@ -376,6 +379,7 @@ void judge_submit(struct io *io);
 void judge_complete(struct io *io, bool ok, const u8 *data);
 void judge_disk_write(struct node *n, int vol, u32 stamp);
 void judge_power_off(struct node *n);
+void judge_hit(struct node *n, int vol, const char *how);
 bool judge_give_up(struct node *n, int vol, const char *how);
 void judge_replace(struct node *n);
 void judge_discard(u32 winners);
