@@ -217,6 +217,7 @@ static void diskless_rotate_failed_creator_test(struct kunit *test)
 	add_peer(f, 2, DRBD_D_FAILED, DRBD_R_ESTABLISHED);
 	memset(f->view[1].bitmap, 0xff, sizeof(f->view[1].bitmap));
 	f->view[1].bitmap[2] = U;
+	f->view[1].current_uuid = A;
 	f->view[2].current_uuid = B;
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_rotate(&f->ids, &f->env, &exposed, true));
 	exposed.followed = B;
