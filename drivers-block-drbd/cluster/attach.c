@@ -292,6 +292,19 @@ static void drbd_derive_v08_flags(struct drbd_resource *res, struct drbd_sb *sb)
 		peer->flags |= DRBD_MDF_PEER_FENCING;
 }
 
+/*
+ * A write that has timed out may still have stored the UUID that
+ * drbd_new_uuid_revert() gave up. No data was written in that generation.
+ */
+static void drbd_attach_revert_uuid(struct drbd_device *dev, struct drbd_sb *sb)
+{
+	guard(spinlock_irq)(&dev->res->st.lock);
+	if (!drbd_uuid_unset(dev->reverted_to) &&
+	    drbd_uuid_equal(sb->current_uuid, dev->reverted) &&
+	    !drbd_uuid_equal(dev->uuids.exposed, dev->reverted))
+		sb->current_uuid = dev->reverted_to;
+}
+
 static int drbd_attach_read_md(struct drbd_attach_ctx *a, struct drbd_sb *sb)
 {
 	struct drbd_backing *backing = a->backing;
@@ -316,6 +329,8 @@ static int drbd_attach_read_md(struct drbd_attach_ctx *a, struct drbd_sb *sb)
 		drbd_cmd_text(a->cmd, "Error while reading metadata.");
 		return DRBD_ERR_IO_MD_DISK;
 	}
+	if (!err)
+		drbd_attach_revert_uuid(a->dev, sb);
 	if (err || drbd_md_check_attach(sb, &a->md, &a->why))
 		return drbd_attach_refuse(a);
 	if (sb->v08)

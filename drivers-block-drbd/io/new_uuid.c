@@ -198,9 +198,8 @@ static bool drbd_may_rotate_uuid_84(const struct drbd_uuids *ids,
  * Without such a peer, go back to @old, so that the disk can be attached again.
  *
  * The slots and the history may keep @old, which is harmless: equal current
- * UUIDs are tested for first. The attach still needs a demotion if the disk did
- * store the new UUID, or if @old is DRBD_UUID_JUST_CREATED, which is never
- * exposed.
+ * UUIDs are tested for first. The attach still needs a demotion if @old is
+ * DRBD_UUID_JUST_CREATED, which is never exposed.
  */
 static bool drbd_new_uuid_revert(struct drbd_device *dev, u64 old)
 {
@@ -212,6 +211,8 @@ static bool drbd_new_uuid_revert(struct drbd_device *dev, u64 old)
 	if (d < 0 || st->s.dev[d].old.disk > DRBD_D_FAILED ||
 	    drbd_state_has_good_data(&st->s, d, DRBD_OLD))
 		return false;
+	dev->reverted = dev->uuids.current_uuid;
+	dev->reverted_to = old;
 	drbd_uuid_set_current(&dev->uuids, old, st->s.old.role);
 	dev->md_dirty = true;
 	return true;

@@ -452,6 +452,23 @@ static void drbd_req_use_generation(struct drbd_req *req)
 		drbd_exposed_mark_used(exposed);
 }
 
+/*
+ * With on-no-data-accessible suspend-io, a write on which the last disks have
+ * failed waits like the next one. A P_NEG_ACK can overtake the peer's P_STATE.
+ */
+static bool drbd_req_awaits_disk(struct drbd_req *req,
+				 const struct drbd_io_state *io)
+{
+	u64 good = ~io->stale;
+
+	if (!req->dev->res->st.s.suspend_on_no_data ||
+	    io->disk == DRBD_D_UP_TO_DATE || !(req->r.state & DRBD_REQ_WRITE) ||
+	    drbd_error_is_request_fault(req->r.error))
+		return false;
+	return !good || (drbd_req_failed_on(req, good) &&
+			 drbd_req_may_wait_for(req->dev, __ffs64(good)));
+}
+
 static u32 drbd_req_complete(struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
@@ -463,6 +480,7 @@ static u32 drbd_req_complete(struct drbd_req *req)
 		.stale_here = io->disk != DRBD_D_UP_TO_DATE,
 		.stale = io->stale,
 		.untracked = drbd_req_untracked(req, io),
+		.await_disk = drbd_req_awaits_disk(req, io),
 	};
 	u32 fx;
 

@@ -794,7 +794,9 @@ req_outcome(const struct drbd_request *req,
 	if (req->state & DRBD_REQ_POSTPONED)
 		return DRBD_REQ_RESTART;
 	if (!req_any_replica_ok(req)) {
-		if (retries || (!verdict->no_quorum && req_recipient_lost(req)))
+		if (retries ||
+		    (!verdict->no_quorum &&
+		     (verdict->await_disk || req_recipient_lost(req))))
 			return DRBD_REQ_RESTART;
 		return DRBD_REQ_ERROR;
 	}

@@ -138,6 +138,8 @@ struct drbd_request_verdict {
 	u64 stale;
 	/* a resync could still undo the write, so it must be restarted */
 	bool untracked;
+	/* if no disk has the write, it waits for one instead of failing */
+	bool await_disk;
 	enum drbd_request_outcome outcome; /* result: what to do with the bio */
 	int error; /* result: negative errno, 0 unless @outcome is an error */
 };

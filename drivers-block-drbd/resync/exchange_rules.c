@@ -517,6 +517,8 @@ u64 drbd_uuid_resync_finished(struct drbd_uuids *ids,
 			behind |= drbd_node_mask(n);
 	}
 	for (n = 0; n < DRBD_NODES; n++) {
+		u64 own = ids->slots[n].uuid ?: old;
+
 		if (n == ids->self ||
 		    !(ids->slots[n].flags & DRBD_MDF_HAVE_BITMAP))
 			continue;
@@ -536,6 +538,10 @@ u64 drbd_uuid_resync_finished(struct drbd_uuids *ids,
 			drbd_uuid_replace_slot(ids, n, view->bitmap[n], dagtag);
 		else if (!same || !drbd_uuid_is_valid(ids->slots[n].uuid))
 			drbd_uuid_replace_slot(ids, n, start, dagtag);
+		/* The node may never have got the UUID that we inherit. */
+		if (inherit & drbd_node_mask(n) && drbd_uuid_equal(own, start) &&
+		    !drbd_uuid_equal(own, view->bitmap[n]))
+			ids->slots[n].fallback = start;
 		if (env->peer[n].configured &&
 		    env->peer[n].disk >= DRBD_D_CONSISTENT &&
 		    peer_behind_source(&env->peer[n], view, view->bitmap[n]))
