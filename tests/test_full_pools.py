@@ -7,23 +7,50 @@ from test_data_plane import FAST, in_sync
 from drbdlab import Resource
 
 POOL = "echo 0 {} thin-pool /dev/vdb /dev/vda 2048 0 1 error_if_no_space | dmsetup {} pool".format
+GROW = f"{POOL(16384, 'load')} && dmsetup resume pool"
+SUM = "dd if=/dev/mapper/thin bs=1M count={} iflag=direct status=none | md5sum".format
+
+
+def on_pools(cluster, nodes, options):
+    """A volume of 8 MiB. Each pool has room for its metadata and 2 MiB."""
+    lab = cluster(nodes, engine="9", disks=DISKS)
+    lab.disturbed = True
+    lab.all(f"blkdiscard -f -z /dev/vdb && {POOL(6144, 'create')} && dmsetup message pool 0 'create_thin 0' && "
+            "echo 0 16384 thin /dev/mapper/pool 0 | dmsetup create thin")
+    resource = Resource(lab, volumes=((0, "/dev/mapper/thin"),), options={
+        "options": {"auto-promote": "no", **options}, "net": NET, "disk": {**FAST, "on-io-error": "detach"}})
+    start_fresh(resource)
+    skip_initial_sync(lab, resource)
+    return lab, resource
+
+
+def test_write_waits_until_the_pools_have_grown(cluster):
+    """With suspend-io, not even the write that has detached both disks fails."""
+    lab, resource = on_pools(cluster, 2, {"on-no-data-accessible": "suspend-io"})
+    resource.primary(lab[0])
+    written = lab[0].sh("rm -f /tmp/status && head -c 3M /dev/urandom >/tmp/data && md5sum </tmp/data")
+    lab[0].spawn("dd if=/tmp/data of=/dev/drbd0 bs=64k oflag=direct; echo $? >/tmp/status")
+    for node in lab:
+        resource.wait(node, dstate="Diskless/Diskless")
+    lab.all(GROW)
+    # The disk that has failed first is refused until the other one is back.
+    lab[0].run("drbdadm attach r0")
+    lab[1].sh("drbdadm attach r0")
+    lab[0].wait_until("test -s /tmp/status", 120)
+    assert lab[0].sh("cat /tmp/status").strip() == "0"
+    lab[0].sh("drbdadm adjust r0")
+    in_sync(lab, resource)
+    assert lab.all(SUM(3)) == [written] * 2
+    finish(lab, resource)
+    lab.all("dmsetup remove thin pool")
 
 
 def test_stale_node_waits_for_the_full_pools(cluster):
     """The two detached disks have a write that the third lacks. Their nodes do not give it quorum."""
-    lab = cluster(3, engine="9", disks=DISKS)
-    lab.disturbed = True
+    lab, resource = on_pools(cluster, 3, {"quorum": "majority", "on-no-quorum": "io-error"})
     writer, peer, stale = lab
-    lab.all(f"blkdiscard -f -z /dev/vdb && {POOL(6144, 'create')} && dmsetup message pool 0 'create_thin 0' && "
-            "echo 0 16384 thin /dev/mapper/pool 0 | dmsetup create thin")
-    resource = Resource(lab, volumes=((0, "/dev/mapper/thin"),), options={
-        "options": {"auto-promote": "no", "quorum": "majority", "on-no-quorum": "io-error"},
-        "net": NET, "disk": {**FAST, "on-io-error": "detach"}})
-    start_fresh(resource)
-    skip_initial_sync(lab, resource)
     stale.sh("drbdadm down r0")
     resource.primary(writer)
-    # The metadata has the third chunk.
     written = writer.sh("head -c 2M /dev/urandom >/tmp/data && dd if=/tmp/data of=/dev/drbd0 bs=1M oflag=direct,sync status=none && "
                         "md5sum </tmp/data")
     writer.sh("! dd if=/dev/urandom of=/dev/drbd0 bs=4k seek=1024 count=1 oflag=direct && drbdadm secondary r0")
@@ -31,10 +58,10 @@ def test_stale_node_waits_for_the_full_pools(cluster):
     resource.wait(stale, cstate="Connected", dstate=r"\w+/Diskless/Diskless")
     stale.sh("! drbdadm primary r0")
 
-    lab.all(f"{POOL(16384, 'load')} && dmsetup resume pool")
+    lab.all(GROW)
     for node in peer, writer:
         node.sh("drbdadm attach r0")
     in_sync(lab, resource)
-    assert lab.all("dd if=/dev/mapper/thin bs=1M count=2 iflag=direct status=none | md5sum") == [written] * 3
+    assert lab.all(SUM(2)) == [written] * 3
     finish(lab, resource)
     lab.all("dmsetup remove thin pool")

@@ -1177,7 +1177,9 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 		drbd_abort_weak_resyncs(pd->dev, 0);
 	else if (own == DRBD_D_DISKLESS && last_disk < disk && pd->uuids_valid)
 		drbd_uuids_reevaluate_state(pd, false);
-	drbd_reconnect_if_attached_outdated(pd, last_disk, disk);
+	/* A disk that still negotiates may become UpToDate by itself. */
+	if (state->disk != DRBD_D_NEGOTIATING)
+		drbd_reconnect_if_attached_outdated(pd, last_disk, disk);
 	drbd_md_sync(pd->dev);
 	if (before == DRBD_R_BEHIND && drbd_repl_is_source(state->conn)) {
 		spin_lock_irq(&st->lock);
