@@ -33,12 +33,10 @@ def test_write_waits_until_the_pools_have_grown(cluster):
     for node in lab:
         resource.wait(node, dstate="Diskless/Diskless")
     lab.all(GROW)
-    # The disk that has failed first is refused until the other one is back.
-    lab[0].run("drbdadm attach r0")
+    # The disk of the Primary may be refused until it has seen the peer's.
     lab[1].sh("drbdadm attach r0")
-    lab[0].wait_until("test -s /tmp/status", 120)
+    lab[0].wait_until("drbdadm adjust r0; drbdadm dstate r0 | grep -q ^UpToDate && test -s /tmp/status", 120)
     assert lab[0].sh("cat /tmp/status").strip() == "0"
-    lab[0].sh("drbdadm adjust r0")
     in_sync(lab, resource)
     assert lab.all(SUM(3)) == [written] * 2
     finish(lab, resource)

@@ -311,9 +311,6 @@ bool drbd_peer_primary_overtaken(struct drbd_peer_device *pd);
 void drbd_forget_outdated_peers(struct drbd_device *dev, u64 nodes);
 void drbd_handshake_applied(struct drbd_resource *res);
 bool drbd_peer_uuids_expected(struct drbd_connection *conn, bool *connecting);
-void drbd_reconnect_if_attached_outdated(struct drbd_peer_device *pd,
-					 enum drbd_disk from,
-					 enum drbd_disk to);
 void drbd_uuids_reevaluate_state(struct drbd_peer_device *pd, bool exposed);
 bool drbd_uuid_comparison_missed(struct drbd_peer_device *pd,
 				 enum drbd_repl repl);

@@ -1044,6 +1044,28 @@ static bool drbd_outdated_by_primary(const struct drbd_peer_device *pd)
 	       drbd_uuid_is_behind(&pd->dev->uuids, pd->uuids.current_uuid);
 }
 
+/*
+ * The peer's disk state went @from one @to another. If a suspended Primary
+ * waits for the data on that disk, only a handshake can make it UpToDate.
+ */
+static void
+drbd_reconnect_if_attached_outdated(struct drbd_peer_device *pd,
+				    enum drbd_disk from, enum drbd_disk to)
+{
+	struct drbd_device *dev = pd->dev;
+
+	if (to == DRBD_D_CONSISTENT ?
+	    from > DRBD_D_NEGOTIATING || drbd_peer_repl(pd) == DRBD_R_OFF :
+	    from != DRBD_D_NEGOTIATING || to != DRBD_D_OUTDATED)
+		return;
+	guard(spinlock_irq)(&dev->res->st.lock);
+	if (dev->res->st.s.old.role == DRBD_ROLE_PRIMARY &&
+	    drbd_req_disk(dev) == DRBD_D_DISKLESS && drbd_req_suspended(dev) &&
+	    !drbd_io_state(dev)->accessible && pd->uuids_valid &&
+	    drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.exposed))
+		drbd_transport_abort(pd->conn->transport);
+}
+
 static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 					const struct drbd_wire_state *state)
 {

@@ -293,13 +293,20 @@ drbd_trust_peers_again(struct drbd_peer_device *pd, bool exposed)
 	struct drbd_connection *conn;
 	struct drbd_uuid_env env;
 	unsigned long n;
-	u64 same = 0;
+	u64 same = 0, stale = 0;
 
 	drbd_volume_uuid_env(dev, &env);
 	if (env.disk != DRBD_D_DISKLESS ||
 	    (env.role == DRBD_ROLE_PRIMARY && drbd_io_state(dev)->accessible))
 		return 0;
 	exposed = exposed || drbd_exposed_revert(pd, &env);
+	/* @pd may be older, but the last to show that it lacks the UUID. */
+	for (n = 0; n < DRBD_NODES && env.role == DRBD_ROLE_PRIMARY; n++) {
+		pd = drbd_device_peer(dev, n);
+		if (!exposed && pd && drbd_uuid_connected(&env.peer[n]) &&
+		    env.peer[n].disk >= DRBD_D_OUTDATED)
+			exposed = drbd_exposed_revert(pd, &env);
+	}
 	if (!exposed && env.role == DRBD_ROLE_PRIMARY)
 		return 0;
 	st->ops->refresh(st);
@@ -309,6 +316,10 @@ drbd_trust_peers_again(struct drbd_peer_device *pd, bool exposed)
 			continue;
 		if (drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.exposed))
 			same |= drbd_node_mask(n);
+		/* It would wait for a source with the abandoned UUID. */
+		else if (pd->conf.bitmap && pd->state.disk < DRBD_D_UP_TO_DATE &&
+			 pd->state.role == DRBD_ROLE_SECONDARY)
+			stale |= drbd_node_mask(n);
 		/* Reconnect: only a handshake with us makes it UpToDate. */
 		if (same & drbd_node_mask(n) && env.role == DRBD_ROLE_PRIMARY &&
 		    (pd->state.disk == DRBD_D_CONSISTENT ||
@@ -320,7 +331,7 @@ drbd_trust_peers_again(struct drbd_peer_device *pd, bool exposed)
 			drbd_states_pd(st, n, dev->volume)->new.disk =
 				DRBD_D_UP_TO_DATE;
 	}
-	return env.role == DRBD_ROLE_PRIMARY ? same : 0;
+	return env.role == DRBD_ROLE_PRIMARY ? same | stale : 0;
 }
 
 /* Let waiting disks progress. @exposed: the caller has changed that UUID. */
@@ -335,27 +346,6 @@ void drbd_uuids_reevaluate_state(struct drbd_peer_device *pd, bool exposed)
 	drbd_change_end(&chg);
 	drbd_send_uuids_to_nodes(pd->dev, tell);
 	drbd_resync_request_recheck(pd->dev);
-}
-
-/*
- * The peer's disk state went @from one @to another. If a suspended Primary
- * waits for the data on that disk, only a handshake can make it UpToDate.
- */
-void drbd_reconnect_if_attached_outdated(struct drbd_peer_device *pd,
-					 enum drbd_disk from, enum drbd_disk to)
-{
-	struct drbd_device *dev = pd->dev;
-
-	if (to == DRBD_D_CONSISTENT ?
-	    from > DRBD_D_NEGOTIATING || drbd_peer_repl(pd) == DRBD_R_OFF :
-	    from != DRBD_D_NEGOTIATING || to != DRBD_D_OUTDATED)
-		return;
-	guard(spinlock_irq)(&dev->res->st.lock);
-	if (dev->res->st.s.old.role == DRBD_ROLE_PRIMARY &&
-	    drbd_req_disk(dev) == DRBD_D_DISKLESS && drbd_req_suspended(dev) &&
-	    !drbd_io_state(dev)->accessible && pd->uuids_valid &&
-	    drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.exposed))
-		drbd_transport_abort(pd->conn->transport);
 }
 
 /* Are both disks newly created, or is it clear that they have the same data? */
@@ -473,12 +463,16 @@ bool drbd_peer_uuids_expected(struct drbd_connection *conn, bool *connecting)
  * may write to other disks in its new generation without sending us P_STATE.
  */
 static void drbd_note_peer_ahead(struct drbd_peer_device *pd,
-				 enum drbd_disk disk)
+				 enum drbd_disk disk, u64 last)
 {
 	const struct drbd_uuids *ids = &pd->dev->uuids;
 	bool ahead = drbd_uuid_is_behind(ids, pd->uuids.current_uuid);
+	/* The P_STATE of a Primary clears ahead_of. */
+	bool was_ahead = pd->ahead_of || (pd->state.role == DRBD_ROLE_PRIMARY &&
+					  pd->state.disk == DRBD_D_DISKLESS &&
+					  drbd_uuid_is_behind(ids, last));
 
-	if (pd->ahead_of && !ahead && disk == DRBD_D_CONSISTENT)
+	if (was_ahead && !ahead && disk == DRBD_D_CONSISTENT)
 		drbd_cluster_queue_empty_twopc(pd->dev->res);
 	pd->ahead_of = ahead ? ids->current_uuid : 0;
 }
@@ -586,7 +580,7 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 		dev->exposed.followed_weak =
 			weak & ~drbd_uuid_failing_creator(&env, node);
 	}
-	drbd_note_peer_ahead(pd, env.disk);
+	drbd_note_peer_ahead(pd, env.disk, last);
 	spin_unlock_irq(&st->lock);
 	if (todo & DRBD_RECV_FORK)
 		return -EAGAIN;

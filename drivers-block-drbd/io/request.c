@@ -442,6 +442,8 @@ static void drbd_req_use_generation(struct drbd_req *req)
 	u64 acked = drbd_req_acked_peers(req);
 
 	drbd_new_uuid_used(req->dev, req->uuid, acked);
+	if (exposed->unconfirmed && acked)
+		drbd_exposed_use_earlier(exposed, req->uuid);
 	if (!(req->r.state & DRBD_REQ_LOCAL_OK) && !acked)
 		exposed->unacked = true;
 	else if (!exposed->unconfirmed ||

@@ -302,6 +302,17 @@ static bool uuid_list_has(const u64 list[DRBD_MAX_PREDECESSORS], u64 uuid)
 	return false;
 }
 
+/* A write of generation @uuid has succeeded. Later ones remain unused. */
+void drbd_exposed_use_earlier(struct drbd_exposed_uuid *exposed, u64 uuid)
+{
+	int i = DRBD_MAX_PREDECESSORS;
+
+	while (uuid_list_has(exposed->also_unused, uuid)) {
+		exposed->also_unused[--i] = 0;
+		exposed->last_used = uuid;
+	}
+}
+
 /*
  * Mask of the peers whose data descends from that of @peer. After a node
  * reverted to older data, two peers may each have the other's current UUID in

@@ -197,6 +197,10 @@ static void drbd_resync_adopt_uuids(struct drbd_peer_device *pd,
 		if (dev->uuids.slots[n].uuid &&
 		    drbd_uuid_equal(dev->partial[n], old))
 			partial |= drbd_node_mask(n);
+		/* Its disk could be back at our old UUID by a rollback. */
+		if (partial & drbd_node_mask(n) &&
+		    drbd_uuid_equal(dev->uuids.slots[n].fallback, old))
+			dev->uuids.slots[n].fallback = 0;
 	}
 	drbd_bm_mark_partial_nodes(dev, partial);
 	found->split = drbd_uuid_split_sources(&dev->uuids, &env);
