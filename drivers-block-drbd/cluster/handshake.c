@@ -1046,7 +1046,7 @@ static bool drbd_outdated_by_primary(const struct drbd_peer_device *pd)
 
 /*
  * The peer's disk state went @from one @to another. If a suspended Primary
- * waits for the data on that disk, only a handshake can make it UpToDate.
+ * waits for an Outdated or Consistent disk, only a handshake can raise that.
  */
 static void
 drbd_reconnect_if_attached_outdated(struct drbd_peer_device *pd,

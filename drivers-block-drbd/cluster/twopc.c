@@ -362,7 +362,7 @@ static void drbd_twopc_run_actions(struct drbd_resource *res,
 		mutex_lock(&cl->role_mutex);
 	WRITE_ONCE(cl->action_task, current);
 	do {
-		/* Do not undo it before an action that outdates for good. */
+		/* Keep Outdated on disk until DRBD_TWOPC_IN_DOUBT has run. */
 		if (!cl->leaving)
 			drbd_outdate_early(res, NULL);
 		for (i = 0; i < cl->acts.n; i++)

@@ -411,7 +411,7 @@ static bool drbd_req_untracked(struct drbd_req *req,
 	if (missed && req->dev->exposed.unconfirmed &&
 	    !drbd_epoch_reached(req->epoch, req->dev->exposed.epoch))
 		return true;
-	/* If it began on our disk, the UpToDate peers may still lack it. */
+	/* If our own disk has that UUID, the peers may still lack it. */
 	if (missed && ~io->stale &&
 	    !drbd_uuid_equal(req->uuid, req->dev->uuids.exposed) &&
 	    (req->uuid || !req->dev->res->cluster.had_two_primaries))

@@ -611,7 +611,7 @@ static bool node_cannot_be_newer(const struct drbd_state_vector *s,
 	return !bitmap || (slot & DRBD_MDF_PEER_OUTDATED);
 }
 
-/* Peers that lack a new disk in their configuration only learn of it from us. */
+/* Does this change start a connection to a disk that was never seen? */
 bool drbd_state_adds_disk(const struct drbd_state_vector *s, unsigned int d)
 {
 	unsigned int c;
