@@ -103,7 +103,7 @@ u32 drbd_resync_plan_tick(struct drbd_resync_plan *plan,
 
 /*
  * The budget of the next tick, from the controller or the fixed rate. It is
- * limited by max_in_flight and then rounded up to the larger of the two bitmap
+ * limited by max-buffers and then rounded up to the larger of the two bitmap
  * block sizes, as less would never clear a bit in the coarser bitmap.
  */
 void drbd_resync_tick_budget(struct drbd_resync_plan *plan,

@@ -801,23 +801,6 @@ static void drbd_resync_init_scan(struct drbd_peer_device *pd)
 		bdev_discard_granularity(drbd_data_bdev(pd->dev->backing));
 }
 
-#define WINDOW_US	(4 * USEC_PER_SEC)
-
-/*
- * Limit in sectors for the requests in flight: one of the largest size, plus
- * about what was answered in the last WINDOW_US. The options may ask for far
- * more than the link can carry, and then two-phase commits and conflicting
- * writes would time out behind the replies.
- */
-static u64 drbd_resync_window(struct drbd_resync *r, u64 elapsed_ns)
-{
-	u32 us = min_t(u64, div_u64(elapsed_ns, NSEC_PER_USEC), WINDOW_US);
-
-	r->recent -= div_u64(r->recent * us, WINDOW_US);
-	r->recent += r->answered;
-	return (DRBD_RESYNC_MAX_SIZE >> SECTOR_SHIFT) + r->recent;
-}
-
 /* Run the controller. Returns the number of bits to request in this tick. */
 u32 drbd_resync_controller_step(struct drbd_peer_device *pd)
 {
@@ -835,8 +818,7 @@ u32 drbd_resync_controller_step(struct drbd_peer_device *pd)
 	input.answered = r->answered;
 	input.in_flight = r->in_flight;
 	input.elapsed = now - r->tick;
-	input.max_in_flight = min((u64)pd->conn->conf.max_buffers * PAGE_SECTORS,
-				  drbd_resync_window(r, input.elapsed));
+	input.max_in_flight = (u64)pd->conn->conf.max_buffers * PAGE_SECTORS;
 	drbd_resync_tick_budget(&r->plan, &pd->conf, &input, &budget);
 	r->answered = 0;
 	r->tick = now;
@@ -939,10 +921,9 @@ static void drbd_resync_make_requests(struct drbd_peer_device *pd)
 	blocks = drbd_resync_controller_step(pd);
 	/*
 	 * As in DRBD 9.3, a thin resync requests at least one granule per tick,
-	 * even if that exceeds c-max-rate or max-buffers, if the link keeps up.
+	 * even if that exceeds c-max-rate or the limit on requests in flight.
 	 */
-	if (r->scan.discard_granularity && (refused || !blocks) &&
-	    READ_ONCE(r->in_flight) <= r->recent)
+	if (r->scan.discard_granularity && (refused || !blocks))
 		blocks = 1;
 	if (blocks)
 		drbd_resync_request_blocks(pd, blocks, unsuccessful);

@@ -347,7 +347,6 @@ struct drbd_resync {
 	/* sectors requested (target) or sent (source), and not yet answered */
 	u32 in_flight;
 	u32 answered;		/* sectors answered since the last tick */
-	u64 recent;		/* see drbd_resync_window(); in sectors */
 	u64 tick;		/* time of the last tick, in nanoseconds */
 	u32 refill_level;	/* see &struct drbd_resync_budget */
 	u64 refill_time;	/* the rate allows no refill before, in ns */

@@ -611,7 +611,7 @@ static bool node_cannot_be_newer(const struct drbd_state_vector *s,
 	return !bitmap || (slot & DRBD_MDF_PEER_OUTDATED);
 }
 
-/* Does this change start a connection to a disk that was never seen? */
+/* Does a disk with data start to connect to a disk that it has never seen? */
 bool drbd_state_adds_disk(const struct drbd_state_vector *s, unsigned int d)
 {
 	unsigned int c;
@@ -624,7 +624,7 @@ bool drbd_state_adds_disk(const struct drbd_state_vector *s, unsigned int d)
 		    conn->new.cstate == DRBD_C_UNCONNECTED &&
 		    slot & DRBD_MDF_HAVE_BITMAP &&
 		    !(slot & DRBD_MDF_PEER_DEVICE_SEEN))
-			return true;
+			return s->dev[d].new.disk >= DRBD_D_OUTDATED;
 	}
 	return false;
 }
