@@ -54,7 +54,7 @@ def test_stale_node_waits_for_the_full_pools(cluster):
     writer.sh("! dd if=/dev/urandom of=/dev/drbd0 bs=4k seek=1024 count=1 oflag=direct && drbdadm secondary r0")
     stale.sh("drbdadm up r0")
     resource.wait(stale, cstate="Connected", dstate=r"\w+/Diskless/Diskless")
-    stale.sh("! drbdadm primary r0")
+    assert "No quorum" in stale.sh("! drbdadm primary r0 2>&1")
 
     lab.all(GROW)
     for node in peer, writer:
