@@ -24,7 +24,7 @@ MODULE_PARM_DESC(api_version, "Version of the netlink family drbd: 1 (8.4 tools)
 
 static const struct drbd_event_ops event_ops = {
 	.state_change = drbd_notify_change,
-	.opened = drbd_notify_opened,
+	.device = drbd_notify_device,
 	.peer_device = drbd_notify_peer_device,
 	.path = drbd_notify_path_action,
 	.helper = drbd_notify_helper,

@@ -6,6 +6,7 @@ import re
 from conftest import DISKS
 from test_control_plane import NET, bring_up, finish, skip_initial_sync, start_fresh, wait_view
 from test_data_plane import FAST, in_sync
+from test_drbd2 import Ynl
 
 from drbdlab import MIB, Resource
 
@@ -127,6 +128,51 @@ def test_no_event_overtakes(cluster):
     events = "\n".join(heard(node))
     assert events.index(" suspended:user") < re.search(r" volume:1 minor:1 .*disk:Detaching", events).start(), events
     lab.all("modprobe -r drbd")
+
+
+def wait_current(listener, after):
+    """Wait until the events add up to what a dump shows."""
+    for _ in listener.node.polls(120, interval=0.3):
+        try:
+            listener.check_notifications()
+            return
+        except AssertionError as error:
+            difference = error
+    raise AssertionError(f"after {after}: {difference}")
+
+
+def test_events_add_up(cluster):
+    """A listener such as drbd-reactor stays current, also after commands that fail or that change no state."""
+    lab, resource = bring_up(cluster, 2)
+    skip_initial_sync(lab, resource)
+    node = lab[0]
+    listener = Ynl(node, {})
+    listener.check_notifications()
+    resource.primary(lab[1])
+    node.sh("drbdsetup resource-options r0 --auto-promote=yes --auto-promote-timeout=30")
+    for command in (
+            # The detach is reported while the open waits in vain for a promotion.
+            "dd count=0 of=/dev/drbd0 & sleep 1; drbdsetup detach 0 --force && ! wait $!",
+            "drbdsetup detach 0 --diskless",
+            "drbdadm attach r0",
+            "drbdadm detach r0",
+            "drbdsetup detach 0 --force --diskless",
+            "drbdadm disconnect r0",
+            "drbdsetup peer-device-options r0 1 0 --bitmap=no",
+            "drbdsetup peer-device-options r0 1 0 --bitmap=yes",
+            "drbdadm attach r0",
+            "drbdsetup resource-options r0 --quorum=all --on-no-quorum=suspend-io",
+            "drbdsetup resource-options r0 --on-no-quorum=io-error",
+            "drbdsetup resource-options r0 --quorum=off",
+            "drbdsetup pause-sync r0 1 0",
+            "drbdsetup resume-sync r0 1 0",
+            "drbdadm connect r0"):
+        node.sh(command)
+        wait_current(listener, command)
+    listener.ask(end=True)
+    in_sync(lab, resource)
+    resource.secondary(lab[1])
+    finish(lab, resource)
 
 
 def test_amounts(cluster):

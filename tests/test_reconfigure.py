@@ -510,3 +510,27 @@ def test_forgotten_node_stays_forgotten(cluster, between):
     lab.parallel(lambda node: node.sh(f"drbdsetup disconnect r0 {1 - node.number} --force"), diskful(resource))
     assert has_quorum(resource, lab[1]), lab[1].sh("drbdadm dump-md r0/0 --force | grep -A4 '^peer.3]'")
     finish(lab, resource)
+
+
+# Options that the driver rounds, and options that it takes from its peers
+UNUSUAL = {
+    "rounded": {"disk": {"al-extents": "65534", "rs-discard-granularity": "5000", "disk-barrier": "yes"},
+                "net": {"sndbuf-size": "12345", "max-buffers": "33"}, "options": {"cpu-mask": "f0000"}},
+    "adopted": {"net": {"verify-alg": "crc32c", "csums-alg": "crc32c", "data-integrity-alg": "crc32c",
+                        "after-sb-0pri": "discard-zero-changes", "allow-two-primaries": "yes"}},
+}
+
+
+@pytest.mark.parametrize("kind", UNUSUAL)
+def test_adjust_has_nothing_left_to_do(cluster, kind):
+    """Options are shown as they were given, after a change and after a restart."""
+    lab, resource = start(cluster, 3, diskless=(2,), options=dict(LINSTOR))
+    for section, options in UNUSUAL[kind].items():
+        resource.options[section] = {**resource.options[section], **options}
+    for restart in (False, True):
+        if restart:
+            resource.down()
+        adjust(resource)
+        at_rest(resource)
+        assert [node.sh("drbdadm -d adjust r0").strip() for node in lab] == [""] * 3
+    finish(lab, resource)

@@ -1134,6 +1134,8 @@ int drbd_detach(struct drbd_device *dev, const struct drbd_detach_parms *parms,
 		rv = drbd_detach_forced(dev, cmd);
 		if (rv < DRBD_SS_SUCCESS)
 			dev->conf.intentional_diskless = intentional;
+		else if (dev->conf.intentional_diskless != intentional)
+			drbd_event_ops->device(dev);
 		return rv;
 	}
 	own.cause = drbd_cmd_cause(res, "detach");
@@ -1155,6 +1157,9 @@ retry:
 		drbd_change_refused(res, &own, rv, cmd);
 		return rv;
 	}
+	/* No state change reports this if the disk was gone already. */
+	if (dev->conf.intentional_diskless != intentional)
+		drbd_event_ops->device(dev);
 	if (wait_event_interruptible(res->st.wait, drbd_detach_done(dev)))
 		return DRBD_ERR_INTR;
 	return rv;

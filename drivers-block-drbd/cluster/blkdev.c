@@ -135,8 +135,12 @@ static void drbd_open_undo_count(struct drbd_device *dev, bool first_writer)
 	if (!dev->res->unlinked)
 		drbd_release_clear_fail_io(dev->res);
 	wake_up_all(&dev->res->st.wait);
-	if (!dev->unregistered)
-		drbd_cluster_readers_closed(dev->res);
+	if (dev->unregistered)
+		return;
+	drbd_cluster_readers_closed(dev->res);
+	/* Events during the attempt have shown the device as open. */
+	if (!dev->openers)
+		drbd_event_ops->device(dev);
 }
 
 static long drbd_open_timeout(struct drbd_resource *res)
@@ -267,7 +271,7 @@ static int drbd_bdev_open(struct gendisk *disk, blk_mode_t mode)
 		drbd_volume_fix_block_size(dev, true);
 		drbd_openers_add(dev, open.promoted);
 		if (dev->openers == 1)
-			drbd_event_ops->opened(dev);
+			drbd_event_ops->device(dev);
 	}
 	mutex_unlock(&dev->res->open);
 	if (!err && (first_writer || !open.read.primary))
@@ -314,7 +318,7 @@ static void drbd_bdev_release(struct gendisk *disk)
 			drbd_volume_fix_block_size(dev, false);
 		drbd_cluster_readers_closed(res);
 		if (!dev->openers)
-			drbd_event_ops->opened(dev);
+			drbd_event_ops->device(dev);
 	}
 	mutex_unlock(&res->open);
 	drbd_device_put(dev);

@@ -1049,7 +1049,7 @@ static bool drbd_outdated_by_primary(const struct drbd_peer_device *pd)
  * waits for an Outdated or Consistent disk, only a handshake can raise that.
  */
 static void
-drbd_reconnect_if_attached_outdated(struct drbd_peer_device *pd,
+drbd_reconnect_if_needed_for_resume(struct drbd_peer_device *pd,
 				    enum drbd_disk from, enum drbd_disk to)
 {
 	struct drbd_device *dev = pd->dev;
@@ -1201,7 +1201,7 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 		drbd_uuids_reevaluate_state(pd, false);
 	/* A disk that still negotiates may become UpToDate by itself. */
 	if (state->disk != DRBD_D_NEGOTIATING)
-		drbd_reconnect_if_attached_outdated(pd, last_disk, disk);
+		drbd_reconnect_if_needed_for_resume(pd, last_disk, disk);
 	drbd_md_sync(pd->dev);
 	if (before == DRBD_R_BEHIND && drbd_repl_is_source(state->conn)) {
 		spin_lock_irq(&st->lock);

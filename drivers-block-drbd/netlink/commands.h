@@ -31,7 +31,7 @@ void drbd_notify_object(struct drbd_resource *res, struct drbd_device *dev,
 			struct drbd_connection *conn,
 			enum drbd_event_action action);
 void drbd_notify_peer_device(struct drbd_peer_device *pd);
-void drbd_notify_opened(struct drbd_device *dev);
+void drbd_notify_device(struct drbd_device *dev);
 void drbd_notify_path_action(struct drbd_connection *conn,
 			     struct drbd_path *path,
 			     enum drbd_event_action action);

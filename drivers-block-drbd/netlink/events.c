@@ -466,8 +466,8 @@ void drbd_notify_peer_device(struct drbd_peer_device *pd)
 	drbd_notify_single(pd->dev, pd->conn);
 }
 
-/* The device was opened for the first time, or closed for the last. */
-void drbd_notify_opened(struct drbd_device *dev)
+/* Report what is not part of the state, such as whether @dev is open. */
+void drbd_notify_device(struct drbd_device *dev)
 {
 	drbd_notify_single(dev, NULL);
 }

@@ -27,7 +27,7 @@ enum drbd_event_action {
 struct drbd_event_ops {
 	void (*state_change)(struct drbd_resource *res,
 			     const struct drbd_state_vector *snap);
-	void (*opened)(struct drbd_device *dev);
+	void (*device)(struct drbd_device *dev);
 	void (*peer_device)(struct drbd_peer_device *pd);
 	void (*path)(struct drbd_connection *conn, struct drbd_path *path,
 		     enum drbd_event_action action);
