@@ -75,6 +75,7 @@ struct drbd_path *drbd_path_find(struct drbd_connection *conn,
 
 extern const struct drbd_states_ops drbd_resource_state_ops;
 
+u64 drbd_outdated_peers(const struct drbd_state_vector *s, int lost);
 bool drbd_peer_lags_exposed(struct drbd_peer_device *pd);
 bool drbd_primary_replaced(struct drbd_peer_device *pd, enum drbd_repl repl);
 

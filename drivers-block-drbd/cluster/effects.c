@@ -322,7 +322,7 @@ static void drbd_hold_io_for_helper(struct drbd_device *dev)
  * Mask of the Outdated peers that the lost node @lost may make UpToDate. That
  * takes a disk, or the Primary role.
  */
-static u64 drbd_outdated_peers(const struct drbd_state_vector *s, int lost)
+u64 drbd_outdated_peers(const struct drbd_state_vector *s, int lost)
 {
 	bool able = false;
 	unsigned int c, d;

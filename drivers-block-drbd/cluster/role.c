@@ -1298,6 +1298,10 @@ bool drbd_fence_peer(struct drbd_connection *conn)
 	spin_lock_irq(&conn->res->st.lock);
 	known = drbd_fence_sample_state(conn, &fc);
 	connects = conn->connects;
+	/* A promotion fences one peer after the other, long after their loss. */
+	if (known && !fc.primary)
+		conn->outdated_peers |=
+			drbd_outdated_peers(&conn->res->st.s, conn->node_id);
 	spin_unlock_irq(&conn->res->st.lock);
 	if (!known)
 		return false;

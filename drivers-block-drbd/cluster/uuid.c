@@ -1057,6 +1057,7 @@ bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
  * Mask of the absent peers that our UUIDs show as left behind, but those of the
  * connecting @pd do not. drbd_detect_finished_resyncs() misses them if @pd
  * becomes our resync target, and that resync then overwrites the evidence.
+ * With fencing and an Inconsistent disk, only the UUIDs of @pd count.
  */
 static u64 drbd_peers_caught_up(struct drbd_peer_device *pd)
 {
@@ -1072,18 +1073,20 @@ static u64 drbd_peers_caught_up(struct drbd_peer_device *pd)
 		int n = st->s.conn[c].node_id;
 		const struct drbd_state_pd *sp =
 			drbd_states_pd(st, n, dev->volume);
+		bool fencing = st->s.conn[c].fencing != DRBD_FENCING_DONT_CARE;
+		/* Others go on without fencing an Inconsistent disk. */
+		bool blind = fencing && drbd_req_disk(dev) == DRBD_D_INCONSISTENT;
 
 		/* A Primary only fences a peer at the moment of its loss. */
-		if (st->s.old.role == DRBD_ROLE_PRIMARY &&
-		    st->s.conn[c].fencing != DRBD_FENCING_DONT_CARE)
+		if (st->s.old.role == DRBD_ROLE_PRIMARY && fencing)
 			continue;
 		/* A day-0 disk cannot have revived a later generation. */
-		if (!pd->uuids.history[0] &&
+		if (!blind && !pd->uuids.history[0] &&
 		    !drbd_uuid_equal(pd->uuids.current_uuid,
 				     dev->uuids.slots[n].uuid))
 			continue;
 		if (n != pd->conn->node_id && sp->old.repl == DRBD_R_OFF &&
-		    !sp->old.forced_out && dev->uuids.slots[n].uuid &&
+		    !sp->old.forced_out && (blind || dev->uuids.slots[n].uuid) &&
 		    !pd->uuids.bitmap[n])
 			nodes |= drbd_node_mask(n);
 	}
@@ -1093,13 +1096,15 @@ static u64 drbd_peers_caught_up(struct drbd_peer_device *pd)
 /*
  * The peer connects. Unless we knew its disk to be no better than Outdated, it
  * may have resynced absent nodes that quorum and fencing take as Outdated.
+ * A disk without a UUID may have missed the initial sync of all the others.
  */
 void drbd_doubt_absent_nodes(struct drbd_peer_device *pd)
 {
 	const struct drbd_state_pd *sp = drbd_pd_state(pd);
 
 	if (!sp || !sp->bitmap ||
-	    (sp->old.disk != DRBD_D_UNKNOWN && !sp->old.forced_out))
+	    (sp->old.disk != DRBD_D_UNKNOWN && !sp->old.forced_out &&
+	     !drbd_uuid_unset(pd->dev->uuids.current_uuid)))
 		return;
 	/* They may have this generation, so a write must start a new one. */
 	pd->dev->uuids.attached = pd->dev->uuids.current_uuid;

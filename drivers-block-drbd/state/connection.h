@@ -456,7 +456,7 @@ struct drbd_resync {
  * @fenced: @connects when fencing was last considered; protected by the state
  *   lock
  * @outdated_peers: peers to fence again after this one, as they were Outdated
- *   when it was lost; protected by the state lock
+ *   when it was lost or a promotion fenced it; protected by the state lock
  * @out: send side state
  * @in: receive side state
  * @integrity: data-integrity-alg for received data, or NULL; valid from the
