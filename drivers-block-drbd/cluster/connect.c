@@ -107,7 +107,8 @@ void drbd_run_handshake_helpers(struct drbd_peer_device *pd,
 /*
  * A node that was resynced to an unused generation cannot go back from it. So a
  * crashed Primary sets @h->defer_resync for a while, until it has met the peers
- * that have yet to confirm its UUID.
+ * that have yet to confirm its UUID. Once it has a sync target with that UUID,
+ * it sets @h->uuid_pinned, as going back would make that disk the newest.
  *
  * A peer that is able to go back does so in its first handshake with us.
  * @h->revert_overdue ends the retries with one that is not.
@@ -124,7 +125,7 @@ void drbd_check_revert_timeouts(struct drbd_peer_device *pd,
 	if (pd->notified & DRBD_HS_MAYBE_UNUSED)
 		waited = jiffies - pd->unused_since;
 	h->revert_overdue = waited >= REVERT_TIMEOUT;
-	if (waited >= DEFER_RESYNC_TIMEOUT || h->role == DRBD_ROLE_PRIMARY ||
+	if (h->role == DRBD_ROLE_PRIMARY ||
 	    !(h->c.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY ||
 	      h->c.ids->invalidated))
 		return;
@@ -133,8 +134,13 @@ void drbd_check_revert_timeouts(struct drbd_peer_device *pd,
 		struct drbd_peer_device *other;
 
 		other = drbd_device_peer(pd->dev, node);
+		if (!other || other == pd || slot->uuid)
+			continue;
+		if (drbd_pd_state(other) &&
+		    drbd_pd_state(other)->old.disk == DRBD_D_INCONSISTENT)
+			h->uuid_pinned = true;
 		/* Do not wait for a peer whose own connect is being retried. */
-		if (other && other != pd && !slot->uuid && slot->confirmed &&
+		if (waited < DEFER_RESYNC_TIMEOUT && slot->confirmed &&
 		    drbd_pd_repl(other) == DRBD_R_OFF &&
 		    !(other->notified & DRBD_HS_MAYBE_UNUSED))
 			h->defer_resync = true;

@@ -53,6 +53,7 @@ struct drbd_handshake {
 	bool peer_left_behind;		/* see drbd_uuid_left_behind() */
 	bool left_behind;		/* the same for our disk */
 	bool defer_resync;		/* our generation may be unused */
+	bool uuid_pinned;		/* an Inconsistent third disk has it */
 	bool revert_overdue;		/* the peer has failed to revert */
 	enum drbd_demotion demotion;
 	int other_source;		/* third node we resync from, if any */

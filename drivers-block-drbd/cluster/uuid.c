@@ -1057,7 +1057,7 @@ bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
  * Mask of the absent peers that our UUIDs show as left behind, but those of the
  * connecting @pd do not. drbd_detect_finished_resyncs() misses them if @pd
  * becomes our resync target, and that resync then overwrites the evidence.
- * With fencing and an Inconsistent disk, only the UUIDs of @pd count.
+ * With fencing and a stale disk, the UUIDs of @pd alone can decide.
  */
 static u64 drbd_peers_caught_up(struct drbd_peer_device *pd)
 {
@@ -1074,19 +1074,21 @@ static u64 drbd_peers_caught_up(struct drbd_peer_device *pd)
 		const struct drbd_state_pd *sp =
 			drbd_states_pd(st, n, dev->volume);
 		bool fencing = st->s.conn[c].fencing != DRBD_FENCING_DONT_CARE;
-		/* Others go on without fencing an Inconsistent disk. */
-		bool blind = fencing && drbd_req_disk(dev) == DRBD_D_INCONSISTENT;
+		/* Others go on without fencing a stale disk. */
+		bool stale = fencing && drbd_req_disk(dev) <=
+			     (pd->state.disk == DRBD_D_CONSISTENT ?
+			      DRBD_D_OUTDATED : DRBD_D_INCONSISTENT);
 
 		/* A Primary only fences a peer at the moment of its loss. */
 		if (st->s.old.role == DRBD_ROLE_PRIMARY && fencing)
 			continue;
 		/* A day-0 disk cannot have revived a later generation. */
-		if (!blind && !pd->uuids.history[0] &&
+		if (!stale && !pd->uuids.history[0] &&
 		    !drbd_uuid_equal(pd->uuids.current_uuid,
 				     dev->uuids.slots[n].uuid))
 			continue;
 		if (n != pd->conn->node_id && sp->old.repl == DRBD_R_OFF &&
-		    !sp->old.forced_out && (blind || dev->uuids.slots[n].uuid) &&
+		    !sp->old.forced_out && (stale || dev->uuids.slots[n].uuid) &&
 		    !pd->uuids.bitmap[n])
 			nodes |= drbd_node_mask(n);
 	}

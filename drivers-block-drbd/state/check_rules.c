@@ -253,9 +253,17 @@ static enum drbd_rv check_data_access(const struct check_ctx *at)
 
 static enum drbd_rv check_quorum(const struct check_ctx *at)
 {
+	unsigned int c;
+
 	if (at->s->new.role != DRBD_ROLE_PRIMARY || at->dev->new.have_quorum ||
 	    (at->s->old.role == DRBD_ROLE_PRIMARY && !at->dev->old.have_quorum))
 		return DRBD_SS_SUCCESS;
+	/* A voter that has joined other nodes is missing until it connects. */
+	for (c = 0; c < at->s->nconn; c++) {
+		if (at->s->conn[c].old.cstate < DRBD_C_CONNECTED &&
+		    at->s->conn[c].new.cstate == DRBD_C_CONNECTED)
+			return DRBD_SS_SUCCESS;
+	}
 	drbd_quorum_text(at->why->text, DRBD_STATE_TEXT_SIZE, at->dev->new.disk,
 			 &at->dev->quorum_computed);
 	return DRBD_SS_NO_QUORUM;

@@ -497,10 +497,8 @@ bool drbd_state_replicates(const struct drbd_pd_vals *pd)
 {
 	return pd->disk == DRBD_D_UP_TO_DATE ||
 	       (pd->disk == DRBD_D_INCONSISTENT && pd->replication &&
-		(pd->repl == DRBD_R_ESTABLISHED ||
-		 pd->repl == DRBD_R_STARTING_SYNC_S ||
-		 (pd->repl == DRBD_R_WF_BITMAP_S && pd->replication_early) ||
-		 (pd->repl >= DRBD_R_WF_BITMAP_T && pd->repl < DRBD_R_AHEAD)));
+		pd->repl >= DRBD_R_ESTABLISHED && pd->repl < DRBD_R_AHEAD &&
+		(pd->repl != DRBD_R_WF_BITMAP_S || pd->replication_early));
 }
 
 /*
