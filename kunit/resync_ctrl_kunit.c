@@ -306,7 +306,7 @@ static void ctrl_next_tick_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(40, 100, true), 100);
 	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(100, 100, false), 100);
 	/* a request may be rounded up beyond the budget */
-	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(130, 100, false), 100);
+	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(130, 100, false), 130);
 	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(U32_MAX - 1, U32_MAX, false), 99);
 }
 

@@ -140,12 +140,12 @@ void drbd_resync_tick_budget(struct drbd_resync_plan *plan,
 
 /*
  * Milliseconds from the start of this tick to the next one. A tick that
- * requested only @done of @budget blocks is shortened in proportion, unless it
+ * requested @done instead of @budget blocks is scaled in proportion, unless it
  * was @cut_short by failed requests.
  */
 u32 drbd_resync_next_tick(u32 done, u32 budget, bool cut_short)
 {
-	if (!done || done >= budget || cut_short)
+	if (!done || !budget || cut_short)
 		return DRBD_RESYNC_TICK_MS;
 	return div_u64((u64)DRBD_RESYNC_TICK_MS * done, budget);
 }

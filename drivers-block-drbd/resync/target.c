@@ -836,9 +836,10 @@ u32 drbd_resync_controller_step(struct drbd_peer_device *pd)
 /*
  * A tick that finds few blocks is followed by the next one sooner. Not with
  * @cut_short: a source that cancels all requests would be flooded with them.
+ * @due is the time for which the caller has scheduled the next tick.
  */
 static void drbd_resync_request_blocks(struct drbd_peer_device *pd, u32 blocks,
-				       bool cut_short)
+				       bool cut_short, unsigned long due)
 {
 	struct drbd_resync_tick tick = { .left = blocks };
 	struct drbd_resync *r = &pd->resync;
@@ -855,6 +856,12 @@ static void drbd_resync_request_blocks(struct drbd_peer_device *pd, u32 blocks,
 	}
 	delay = drbd_resync_next_tick(tick.requested, blocks, cut_short);
 	spin_lock_irq(&pd->dev->res->st.lock);
+	/*
+	 * Make up for a request that was rounded up beyond the budget, unless
+	 * it is thin, or the next tick has been brought forward meanwhile.
+	 */
+	if (r->tick_due == due && !r->scan.discard_granularity)
+		r->tick_due = r->tick_jiffies + msecs_to_jiffies(delay);
 	drbd_rs_schedule(pd, delay);
 	spin_unlock_irq(&pd->dev->res->st.lock);
 }
@@ -865,6 +872,7 @@ static void drbd_resync_make_requests(struct drbd_peer_device *pd)
 	struct drbd_resync *r = &pd->resync;
 	struct drbd_transport_stats stats;
 	bool wait, ahead, refused, skip, drain, unsuccessful;
+	unsigned long due;
 	u32 blocks;
 	u64 next;
 
@@ -899,7 +907,8 @@ static void drbd_resync_make_requests(struct drbd_peer_device *pd)
 	 */
 	unsuccessful = r->unsuccessful;
 	drain = !skip && unsuccessful && r->outstanding;
-	r->tick_due = jiffies + msecs_to_jiffies(DRBD_RESYNC_TICK_MS);
+	due = jiffies + msecs_to_jiffies(DRBD_RESYNC_TICK_MS);
+	r->tick_due = due;
 	drbd_resync_kick(pd, DRBD_RESYNC_TICK_MS);
 	/* Wait until the bitmap has been filled for a full resync. */
 	wait = drbd_any_peer_in(pd->dev, DRBD_R_STARTING_SYNC_T);
@@ -926,7 +935,7 @@ static void drbd_resync_make_requests(struct drbd_peer_device *pd)
 	if (r->scan.discard_granularity && (refused || !blocks))
 		blocks = 1;
 	if (blocks)
-		drbd_resync_request_blocks(pd, blocks, unsuccessful);
+		drbd_resync_request_blocks(pd, blocks, unsuccessful, due);
 }
 
 /* Request more blocks, or finish the resync. Runs in the resync work. */

@@ -477,6 +477,9 @@ static bool outdate_volume(struct node *n, int vol)
 {
 	enum drbd_disk disk;
 
+	/* A node that has yet to join has no disk. */
+	if (!n->vol[vol].meta)
+		return true;
 	node_look(n);
 	disk = n->view.vol[vol].disk;
 	if (!n->life || (disk == DRBD_D_DISKLESS && !n->life->busy && disk_idle(&n->vol[vol]))) {
