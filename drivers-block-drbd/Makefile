@@ -97,6 +97,7 @@ drbd-y += cluster/twopc_machine_rules.o
 drbd-y += cluster/twopc_rules.o
 drbd-y += cluster/twopc_state.o
 drbd-y += cluster/uuid.o
+drbd-y += cluster/uuid_cmd.o
 
 drbd-y += netlink/commands.o
 drbd-y += netlink/compat84.o

@@ -683,7 +683,8 @@ int drbd_sizes_handshake(struct drbd_peer_device *pd,
 	if (smaller && !x.here.own_max)
 		drbd_sizes_catch_up(pd->dev);
 	/* Other peers reply with P_SIZES if their disks have grown. */
-	if (smaller && x.offer.has_data && x.here.smallest_attached)
+	if (smaller && x.here.smallest_attached &&
+	    (x.offer.has_data || READ_ONCE(pd->dev->resize_in_doubt)))
 		drbd_send_sizes_to_peers(pd->dev, 0);
 	mutex_lock(&res->cluster.mutex);
 	conn->hs.sizes_differ = true;
@@ -913,6 +914,9 @@ static void drbd_resize_note_sizes(struct drbd_device *dev, u64 size,
 		pd = drbd_device_peer(dev, node);
 		if (!pd || !pd->sizes_valid)
 			continue;
+		/* Answer its next P_SIZES, as it may have missed the COMMIT. */
+		if (size > pd->sizes.c_size)
+			pd->told_d_size = 0;
 		pd->sizes.c_size = size;
 		pd->sizes.u_size = user_size;
 		if (pd->sizes.d_size)

@@ -97,7 +97,11 @@ enum drbd_role_step drbd_role_next_step(struct drbd_role_change *change,
 	}
 	if (rv == DRBD_SS_IN_TRANSIENT_STATE)
 		return DRBD_ROLE_WAIT_CHANGE;
-	if (++change->tries >= DRBD_ROLE_TRIES)
+	/*
+	 * The wait for another Primary has its own limit. It can take all tries
+	 * to get past a peer that does not vote.
+	 */
+	if (rv != DRBD_SS_TWO_PRIMARIES && ++change->tries >= DRBD_ROLE_TRIES)
 		return DRBD_ROLE_FAIL;
 	if (rv == DRBD_SS_TIMEOUT || rv == DRBD_SS_CONCURRENT_ST_CHG)
 		return DRBD_ROLE_BACK_OFF;

@@ -25,7 +25,7 @@ enum drbd_role_step {
 	DRBD_ROLE_FENCE_UNKNOWN,
 };
 
-/* Maximum failed attempts; DRBD_SS_IN_TRANSIENT_STATE does not count. */
+/* Maximum failed attempts; see drbd_role_next_step() for those that count. */
 #define DRBD_ROLE_TRIES		4
 
 /* State of a role change; the caller sets the members above @flags */
