@@ -104,6 +104,22 @@ void drbd_run_handshake_helpers(struct drbd_peer_device *pd,
 #define REVERT_TIMEOUT		(60 * HZ)
 #define MAX_WAIT_RESTARTS	3
 
+/* After a restart or a detach, we no longer see that @pd is Inconsistent. */
+static bool drbd_may_be_sync_target(struct drbd_peer_device *pd,
+				    const struct drbd_uuid_slot *slot)
+{
+	const struct drbd_state_pd *sp = drbd_pd_state(pd);
+
+	if (!sp || !(slot->flags & DRBD_MDF_HAVE_BITMAP))
+		return false;
+	if (sp->old.disk == DRBD_D_INCONSISTENT)
+		return true;
+	if (slot->confirmed)
+		return false;
+	return sp->old.repl == DRBD_R_OFF ? slot->flags & DRBD_MDF_PEER_OUTDATED :
+					    sp->old.disk < DRBD_D_INCONSISTENT;
+}
+
 /*
  * A node that was resynced to an unused generation cannot go back from it. So a
  * crashed Primary sets @h->defer_resync for a while, until it has met the peers
@@ -136,9 +152,7 @@ void drbd_check_revert_timeouts(struct drbd_peer_device *pd,
 		other = drbd_device_peer(pd->dev, node);
 		if (!other || other == pd || slot->uuid)
 			continue;
-		if (drbd_pd_state(other) &&
-		    drbd_pd_state(other)->old.disk == DRBD_D_INCONSISTENT)
-			h->uuid_pinned = true;
+		h->uuid_pinned |= drbd_may_be_sync_target(other, slot);
 		/* Do not wait for a peer whose own connect is being retried. */
 		if (waited < DEFER_RESYNC_TIMEOUT && slot->confirmed &&
 		    drbd_pd_repl(other) == DRBD_R_OFF &&

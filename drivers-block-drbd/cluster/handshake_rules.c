@@ -578,11 +578,12 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 	const struct drbd_uuid_slot *own = &c->ids->slots[c->peer];
 	bool split = is_split_brain(r->d.strategy);
 	/* Others may have taken over: we were fenced, or the peer stayed up. */
-	bool crashed = h->role == DRBD_ROLE_SECONDARY && !h->uuid_pinned &&
+	bool crashed = h->role == DRBD_ROLE_SECONDARY &&
 		       c->flags & DRBD_UUID_FLAG_CRASHED_PRIMARY &&
 		       (h->disk == DRBD_D_OUTDATED ? h->peer_disk >= h->disk :
 			h->peer_disk > DRBD_D_OUTDATED && c->connecting &&
-			c->view->flags & DRBD_UUID_FLAG_RECONNECT);
+			c->view->flags & DRBD_UUID_FLAG_RECONNECT &&
+			!h->uuid_pinned);
 	/* Only a good disk counts: others take writes without their UUID. */
 	bool used = h->peer_disk > DRBD_D_OUTDATED &&
 		    (h->peer_role == DRBD_ROLE_PRIMARY || c->ids->invalidated ||

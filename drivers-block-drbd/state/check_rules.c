@@ -253,13 +253,14 @@ static enum drbd_rv check_data_access(const struct check_ctx *at)
 
 static enum drbd_rv check_quorum(const struct check_ctx *at)
 {
+	const struct drbd_quorum_result *q = &at->dev->quorum_computed;
 	unsigned int c;
 
 	if (at->s->new.role != DRBD_ROLE_PRIMARY || at->dev->new.have_quorum ||
 	    (at->s->old.role == DRBD_ROLE_PRIMARY && !at->dev->old.have_quorum))
 		return DRBD_SS_SUCCESS;
 	/* A voter that has joined other nodes is missing until it connects. */
-	for (c = 0; c < at->s->nconn; c++) {
+	for (c = 0; q->visible < q->quorum_at && c < at->s->nconn; c++) {
 		if (at->s->conn[c].old.cstate < DRBD_C_CONNECTED &&
 		    at->s->conn[c].new.cstate == DRBD_C_CONNECTED)
 			return DRBD_SS_SUCCESS;
