@@ -209,21 +209,10 @@ static bool drbd_rs_peer_blocks_writes(struct drbd_peer_device *pd)
 	       drbd_rs_blocks_write(&r->verify.requests);
 }
 
-/* Could another source take over? A Primary does not risk its quorum for it. */
-static bool drbd_rs_source_replaceable(struct drbd_peer_device *pd)
-{
-	struct drbd_states *st = &pd->dev->res->st;
-
-	return st->s.old.role == DRBD_ROLE_SECONDARY &&
-	       drbd_pd_repl(pd) == DRBD_R_SYNC_TARGET &&
-	       !drbd_peer_is_essential(pd->conn);
-}
-
 /*
  * Drop a peer that has stopped answering resync requests which block a write.
  * A Secondary does so in half the time, before the Primary blames it for the
- * delay. Also drop a silent source that can be replaced. Runs in the resync
- * work.
+ * delay. Runs in the resync work.
  */
 void drbd_rs_timeout_check(struct drbd_peer_device *pd)
 {
@@ -233,22 +222,20 @@ void drbd_rs_timeout_check(struct drbd_peer_device *pd)
 
 	scoped_guard(spinlock_irq, &st->lock) {
 		u64 now = get_jiffies_64();
-		bool blocks;
 
 		if (!r->pending || !pd->conn->out.up)
 			return;
 		drbd_resync_kick(pd, MSEC_PER_SEC);
 		if (now - r->stalled_since < HZ)
 			return;
-		blocks = drbd_rs_peer_blocks_writes(pd);
-		if (!limit || !(blocks || drbd_rs_source_replaceable(pd)))
+		if (!limit || !drbd_rs_peer_blocks_writes(pd))
 			r->stalled_since = now;
-		if (blocks && st->s.old.role == DRBD_ROLE_SECONDARY)
+		if (st->s.old.role == DRBD_ROLE_SECONDARY)
 			limit /= 2;
 		if (now - r->stalled_since <= limit)
 			return;
 	}
-	drbd_warn(pd, "failed to finish a resync request within %llu ms\n",
+	drbd_warn(pd, "failed to finish a resync request within %llu ms, which blocks a write\n",
 		  jiffies64_to_msecs(limit));
 	drbd_conn_lost(pd->conn, DRBD_C_TIMEOUT);
 }
