@@ -1196,19 +1196,14 @@ static bool drbd_peer_may_sync_from(struct drbd_connection *conn,
 	struct drbd_peer_device *pd;
 	struct drbd_fence_conn fc;
 	unsigned long volume;
-	bool quorate = true;
 
 	guard(spinlock_irq)(&conn->res->st.lock);
 	if (conn == lost || !drbd_fence_sample_state(conn, &fc) ||
 	    fc.fencing == DRBD_FENCING_DONT_CARE)
 		return false;
 	/* With resource-only, I/O only waits if fencing is to restore quorum. */
-	xa_for_each(&conn->peer_devices, volume, pd) {
-		const struct drbd_state_dev *sd = drbd_req_state(pd->dev);
-
-		quorate &= !sd || sd->old.have_quorum;
-	}
-	if (quorate && fc.fencing != DRBD_FENCING_RESOURCE_AND_STONITH)
+	if (fc.fencing != DRBD_FENCING_RESOURCE_AND_STONITH &&
+	    drbd_state_all_quorate(&conn->res->st.s, DRBD_OLD))
 		return false;
 	if (fc.best_pdsk != DRBD_D_OUTDATED)
 		return fc.best_pdsk == DRBD_D_INCONSISTENT;
