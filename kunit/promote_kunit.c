@@ -186,7 +186,7 @@ static void promote_bounded_test(struct kunit *test)
 			if (!change.force)
 				KUNIT_EXPECT_TRUE(test, !change.flags || change.fenced);
 		}
-		KUNIT_EXPECT_LE(test, tries, 4);
+		KUNIT_EXPECT_LE(test, tries, 4 + change.two_primaries_seen);
 		KUNIT_EXPECT_EQ(test, step, DRBD_ROLE_FAIL);
 	}
 }

@@ -87,6 +87,21 @@ static void finish_obsolete_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), 0);
 }
 
+/* Nodes 2 and 3 are only known through the source, and node 2 is behind it. */
+static void finish_far_nodes_test(struct kunit *test)
+{
+	struct fixture *f = setup(test, 0, T);
+
+	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_SYNC_TARGET);
+	f->ids.slots[2].flags = DRBD_MDF_NODE_EXISTS;
+	f->ids.slots[3].flags = DRBD_MDF_NODE_EXISTS;
+	f->view[1].current_uuid = C;
+	f->view[1].bitmap[2] = T;
+	drbd_uuid_resync_finished(&f->ids, &f->env, 1, T, 5);
+	KUNIT_EXPECT_EQ(test, f->ids.slots[2].uuid, T);
+	KUNIT_EXPECT_EQ(test, f->ids.slots[3].uuid, 0);
+}
+
 /* Node 0 is sync target of node 1; node 2 is behind, node 3 is not. */
 static void finish_target_test(struct kunit *test)
 {
@@ -583,6 +598,7 @@ static void finish_older_test(struct kunit *test)
 }
 
 static struct kunit_case finish_cases[] = {
+	KUNIT_CASE(finish_far_nodes_test),
 	KUNIT_CASE(finish_target_test),
 	KUNIT_CASE(finish_unreported_uuid_test),
 	KUNIT_CASE(finish_then_rotate_test),

@@ -519,9 +519,15 @@ u64 drbd_uuid_resync_finished(struct drbd_uuids *ids,
 	for (n = 0; n < DRBD_NODES; n++) {
 		u64 own = ids->slots[n].uuid ?: old;
 
-		if (n == ids->self ||
-		    !(ids->slots[n].flags & DRBD_MDF_HAVE_BITMAP))
+		if (n == ids->self)
 			continue;
+		if (!(ids->slots[n].flags & DRBD_MDF_HAVE_BITMAP)) {
+			/* An empty slot would report a far node as in sync. */
+			if (ids->slots[n].flags & DRBD_MDF_NODE_EXISTS &&
+			    !ids->slots[n].uuid && behind & drbd_node_mask(n))
+				drbd_uuid_set_slot(ids, n, start, dagtag);
+			continue;
+		}
 		if (!(behind & drbd_node_mask(n))) {
 			drbd_uuid_replace_slot(ids, n, 0, dagtag);
 			continue;
