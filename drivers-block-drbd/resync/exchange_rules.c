@@ -524,7 +524,8 @@ u64 drbd_uuid_resync_finished(struct drbd_uuids *ids,
 		if (!(ids->slots[n].flags & DRBD_MDF_HAVE_BITMAP)) {
 			/* An empty slot would report a far node as in sync. */
 			if (ids->slots[n].flags & DRBD_MDF_NODE_EXISTS &&
-			    !ids->slots[n].uuid && behind & drbd_node_mask(n))
+			    !env->peer[n].configured && !ids->slots[n].uuid &&
+			    behind & drbd_node_mask(n))
 				drbd_uuid_set_slot(ids, n, start, dagtag);
 			continue;
 		}
