@@ -688,6 +688,13 @@ static void handshake_bitmap_test(struct kunit *test)
 	h.partial = BIT_ULL(4);
 	drbd_strategy_bitmap(&h, &d, &todo);
 	KUNIT_EXPECT_EQ(test, todo.op, DRBD_BITMAP_SET);
+	/* Another node may have a complete bitmap since the same UUID. */
+	p->ids[0].slots[9] = p->ids[0].slots[4];
+	drbd_strategy_bitmap(&h, &d, &todo);
+	KUNIT_EXPECT_EQ(test, todo.op, DRBD_BITMAP_COPY);
+	KUNIT_EXPECT_EQ(test, todo.from, 9);
+	p->ids[0].slots[9].flags = 0;
+	p->ids[0].slots[9].bitmap_index = -1;
 	/* A vacant slot with the same bitmap UUID is still complete. */
 	p->ids[0].slots[9].uuid = p->ids[0].slots[4].uuid;
 	drbd_strategy_bitmap(&h, &d, &todo);

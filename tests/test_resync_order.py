@@ -380,17 +380,30 @@ def test_thin_resync_zeroes_what_is_not_discarded(cluster):
     target.sh("umount -l /run/ram && rmdir /run/ram")
 
 
-def test_discard_frees_a_full_thin_pool(cluster):
+@pytest.mark.parametrize("primary", ["diskful", "diskless"])
+def test_discard_frees_a_full_thin_pool(cluster, primary):
     """There is no room to zero the partial chunk at its start. The whole chunks behind that are freed all the same."""
     lab = cluster(2, engine="9", disks=DISKS)
-    lab.all("blkdiscard -f -z /dev/vdb && echo 0 8192 thin-pool /dev/vdb /dev/vda 2048 0 1 error_if_no_space | dmsetup create pool && "
+    lab.all("blkdiscard -f -z /dev/vdb && echo 0 10240 thin-pool /dev/vdb /dev/vda 2048 0 1 error_if_no_space | dmsetup create pool && "
             "dmsetup message pool 0 'create_thin 0' && echo 0 16384 thin /dev/mapper/pool 0 | dmsetup create thin")
     resource = start(lab, ((0, "/dev/mapper/thin"),), disk=FAST)
     skip_initial_sync(lab, resource)
     resource.primary(lab[0])
-    lab[0].sh("dd if=/dev/urandom of=/dev/drbd0 bs=1M seek=1 count=3 oflag=direct && dmsetup status pool | grep ' 4/4 '")
-    # Only the chunk of the metadata is left.
-    lab[0].run("blkdiscard -f -o 512K -l 3584K /dev/drbd0")
-    assert [int(text.split()[3]) for text in lab.all("dmsetup status thin")] == [2048] * 2
+    # A pool that is out of space fails each flush, unless the first chunk of the volume is mapped.
+    lab[0].sh("dd if=/dev/urandom of=/dev/drbd0 bs=4k count=1 oflag=direct")
+    lab[0].sh("dd if=/dev/urandom of=/dev/drbd0 bs=1M seek=2 count=3 oflag=direct && dmsetup status pool | grep ' 5/5 '")
+    if primary == "diskful":
+        # The block layer makes the partial chunk a request of its own, so a flush can come before the rest.
+        lab[0].run("blkdiscard -f -o 1536K -l 512K /dev/drbd0")
+        lab.all("dmsetup status pool | grep out_of_data_space")
+        lab[0].sh("sync /dev/drbd0")
+    else:
+        lab[0].sh("drbdsetup detach 0")
+        lab[0].wait_until("grep -x 512 /sys/block/drbd0/queue/discard_granularity")
+    lab[0].run("blkdiscard -f -o 1536K -l 3584K /dev/drbd0")
+    for node in lab.nodes if primary == "diskful" else [lab[1]]:
+        # Only the first chunk and that of the metadata are left.
+        assert int(node.sh("dmsetup status thin").split()[3]) == 4096
+        assert resource.states(node)[2][0].startswith("UpToDate/")
     finish(lab, resource)
     lab.all("dmsetup remove thin pool")

@@ -245,7 +245,7 @@ int drbd_receiver_start(struct drbd_connection *conn);
 void drbd_receiver_stop(struct drbd_connection *conn);
 void drbd_run_handshake_helpers(struct drbd_peer_device *pd,
 				unsigned int notices);
-void drbd_check_revert_timeouts(struct drbd_peer_device *pd,
+void drbd_collect_revert_limits(struct drbd_peer_device *pd,
 				struct drbd_handshake *h);
 
 /* Disconnecting at the request of the admin */

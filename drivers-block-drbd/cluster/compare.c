@@ -138,7 +138,7 @@ static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 	h->peer_left_behind = drbd_uuid_left_behind(&env, conn->node_id,
 						    pd->uuids.current_uuid);
 	h->left_behind = drbd_uuid_left_behind(&env, dev->res->node_id, h->c.self);
-	drbd_check_revert_timeouts(pd, h);
+	drbd_collect_revert_limits(pd, h);
 }
 
 /* Log the notices of a comparison and run their helpers. */

@@ -129,7 +129,7 @@ static bool drbd_may_be_sync_target(struct drbd_peer_device *pd,
  * A peer that is able to go back does so in its first handshake with us.
  * @h->revert_overdue ends the retries with one that is not.
  */
-void drbd_check_revert_timeouts(struct drbd_peer_device *pd,
+void drbd_collect_revert_limits(struct drbd_peer_device *pd,
 				struct drbd_handshake *h)
 {
 	unsigned long waited = 0;
@@ -435,7 +435,7 @@ static int drbd_receiver_thread(void *arg)
 				drbd_receive_loop(conn);
 		}
 		/*
-		 * drbd_check_revert_timeouts() should not count an outage. But
+		 * drbd_collect_revert_limits() should not count an outage. But
 		 * its waits must end even if a slow disk costs every link.
 		 */
 		if (failures < MAX_WAIT_RESTARTS) {

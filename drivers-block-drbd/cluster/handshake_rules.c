@@ -18,16 +18,25 @@
 #include "../state/vector_rules.h"
 #include "handshake_rules.h"
 
+/* Any complete bitmap with the bitmap UUID of @node will do. */
 static void plan_copy_bitmap(const struct drbd_uuids *ids, int node,
-			     bool partial, struct drbd_bitmap_todo *todo)
+			     u64 partial, struct drbd_bitmap_todo *todo)
 {
-	int index = drbd_uuid_vacant_index(ids, ids->slots[node].uuid);
+	u64 uuid = ids->slots[node].uuid;
+	int index = drbd_uuid_vacant_index(ids, uuid);
+	int n;
 
-	if (!partial && ids->slots[node].flags & DRBD_MDF_HAVE_BITMAP) {
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (n == ids->self || partial & drbd_node_mask(n) ||
+		    !(ids->slots[n].flags & DRBD_MDF_HAVE_BITMAP) ||
+		    !drbd_uuid_equal(ids->slots[n].uuid, uuid))
+			continue;
 		todo->op = DRBD_BITMAP_COPY;
-		todo->from = node;
-		todo->from_uuid = ids->slots[node].uuid;
-	} else if (index >= 0) {
+		todo->from = n;
+		todo->from_uuid = ids->slots[n].uuid;
+		return;
+	}
+	if (index >= 0) {
 		todo->op = DRBD_BITMAP_COPY_FREE;
 		todo->from = index;
 	} else {
@@ -158,8 +167,7 @@ void drbd_strategy_bitmap(const struct drbd_handshake *h,
 	todo->from = DRBD_NO_NODE;
 	switch (d->strategy) {
 	case DRBD_SOURCE_COPY_BITMAP:
-		plan_copy_bitmap(h->c.ids, d->node,
-				 h->partial & drbd_node_mask(d->node), todo);
+		plan_copy_bitmap(h->c.ids, d->node, h->partial, todo);
 		break;
 	case DRBD_TARGET_CLEAR_BITMAP:
 		if (disk_matches_generation(h))

@@ -140,7 +140,8 @@ static u64 drbd_uuid_left_by_one(struct drbd_peer_device *pd,
 	}
 	/* A failed disk misses writes even if the peer does not know yet. */
 	*theirs = (disks & weak & ~left) |
-		  (left & pd->dev->failing & drbd_node_mask(ids->creator));
+		  (left & pd->dev->failing_creator &
+		   drbd_node_mask(ids->creator));
 	return (left & ~weak) |
 	       (disks & weak & drbd_uuid_failing_creator(env, from));
 }
@@ -200,7 +201,8 @@ static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 	if (!r.views_only) {
 		drbd_uuid_push_history(&dev->uuids, uuid);
 		dev->uuids.creator = ours ? dev->uuids.self : pd->conn->node_id;
-		dev->failing = drbd_uuid_failing_creator(&env, pd->conn->node_id);
+		dev->failing_creator =
+			drbd_uuid_failing_creator(&env, pd->conn->node_id);
 		dev->md_dirty = true;
 		dev->left_out = 0;
 		/* A Primary passes the UUID on until it is really confirmed. */

@@ -126,7 +126,7 @@ struct drbd_read_counters {
  * @unannounced: new current UUID that is being stored, or 0 [S]
  * @reverted: such a UUID that was given up as the disk failed, or 0 [S]
  * @reverted_to: the current UUID before @reverted [S]
- * @failing: drbd_uuid_failing_creator() when the last UUID was adopted [S]
+ * @failing_creator: drbd_uuid_failing_creator() for the last adopted UUID [S]
  * @uuid_sender: mask of the Primary that has sent the current UUID, which may
  *   be this node, or 0; see drbd_write_uuid() [S]
  * @confirm_work: stores the changes of drbd_new_uuid_used()
@@ -274,7 +274,7 @@ struct drbd_device {
 	u64 unannounced;
 	u64 reverted;
 	u64 reverted_to;
-	u64 failing;
+	u64 failing_creator;
 	u64 uuid_sender;
 	struct work_struct confirm_work;
 	struct drbd_sb sb;

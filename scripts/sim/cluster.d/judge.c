@@ -927,12 +927,16 @@ static void note_use(const struct io *io)
 	track_who_is_behind(io->vol);
 }
 
-/* A request only fails if its node lacks the role, quorum, or a good disk. */
+/* A request only fails if its node lacks the role, quorum, or a good disk, or if del-minor is past the point of no return. */
 static void check_error(const struct io *io)
 {
+	struct gendisk *disk = sim_minor_disk(minor_of(io->life, io->vol));
+
 	if (io->kind == IO_ZERO && *world.net_conf.integrity_alg)	/* not offered */
 		return;
-	if (io->servers && io->sector + io->count <= get_capacity(sim_minor_disk(minor_of(io->life, io->vol))))
+	if (!disk || ((struct drbd_device *)disk->private_data)->unregistered)
+		return;
+	if (io->servers && io->sector + io->count <= get_capacity(disk))
 		failure("request fails without a cause", "%s, with the good disks 0x%x", io_text(io), io->servers);
 }
 
