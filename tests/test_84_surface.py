@@ -164,6 +164,7 @@ def test_84_helper_and_faults(cluster):
         assert resource.differences(lab.nodes) == []
         return [set(text.splitlines()) for text in lab.all("cat /tmp/calls")]
     assert all(with_both(lab, scenario))
+    assert "no memory for P_DATA" in lab[1].sh("dmesg")
 
 
 @pytest.mark.long

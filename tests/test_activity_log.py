@@ -108,3 +108,13 @@ def test_log_cannot_be_enabled(cluster):
     node.dm_behave("meta", "/dev/vda", "error")
     assert node.run("drbdsetup disk-options 0 --al-updates=yes").rc
     assert status(node)["devices"][0]["disk-state"] in ("Failed", "Diskless")
+
+
+def test_failed_bitmap_write_is_logged(cluster):
+    """The log says once why the disk has failed."""
+    node = bring_up(cluster, 1)[0][0]
+    write(node)
+    node.sh("drbdsetup secondary r0")
+    node.dm_behave("meta", "/dev/vda", "error")
+    assert node.run("drbdsetup new-current-uuid 0 --clear-bitmap").rc
+    assert node.sh("dmesg").count("cannot write the bitmap: -5") == 1

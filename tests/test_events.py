@@ -152,7 +152,8 @@ def test_events_add_up(cluster):
     node.sh("drbdsetup resource-options r0 --auto-promote=yes --auto-promote-timeout=30")
     for command in (
             # The detach is reported while the open waits in vain for a promotion.
-            "dd count=0 of=/dev/drbd0 & sleep 1; drbdsetup detach 0 --force && ! wait $!",
+            "dd count=0 of=/dev/drbd0 & while kill -0 $! && ! grep -qs drbd_ /proc/$!/stack; do sleep 0.1; done; "
+            "drbdsetup detach 0 --force && ! wait $!",
             "drbdsetup detach 0 --diskless",
             "drbdadm attach r0",
             "drbdadm detach r0",

@@ -405,5 +405,6 @@ def test_discard_frees_a_full_thin_pool(cluster, primary):
         # Only the first chunk and that of the metadata are left.
         assert int(node.sh("dmsetup status thin").split()[3]) == 4096
         assert resource.states(node)[2][0].startswith("UpToDate/")
+    lab[1].sh("dmesg | grep 'peer discard failed: '")
     finish(lab, resource)
     lab.all("dmsetup remove thin pool")

@@ -152,6 +152,7 @@ def test_smaller_disk_is_refused(cluster, small):
     good.wait_until(f"dmesg | grep 'too small.*{(SMALL - 1) * 2048} < {SMALL * 2048}'")
     for node in lab:
         resource.wait(node, cstate="StandAlone")
+        node.sh("dmesg | grep -E 'too small|peer refuses to connect|; giving up'")
     assert size(good) == SMALL and view(resource, good)[1] == ["UpToDate"]
     finish(lab, resource)
 

@@ -96,6 +96,7 @@ def test_split_brain_by_hand(cluster):
         lab.heal(0, 1)
         standalone(lab, resource, before, [["split-brain"]] * MEMBERS)
         discard(lab, resource, lab[1 - winner.number])
+        assert "; giving up" in lab[0].sh("dmesg")
         follows(lab, resource, winner.number, before)
     finish(lab, resource)
 

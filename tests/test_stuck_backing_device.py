@@ -63,6 +63,7 @@ def test_command_is_killed(cluster, command):
     wait_pending(node)
     kill_stuck(node, command)
     node.sh("drbdsetup detach --force 0", 60)
+    assert "forced detach, aborting local I/O" in node.sh("dmesg")
     node.sh("drbdsetup resume-io 0", 60)
     writing.check(60)
     recover(lab, resource, node, data)
@@ -79,6 +80,7 @@ def test_hung_secondary_beside_a_tiebreaker(cluster):
     primary.sh("drbdsetup new-current-uuid 0 --clear-bitmap")
     all_up_to_date(resource, [primary, hung])
     resource.primary(primary)
+    lab.disturbed = True    # the timeout may cut off a write that the blocked receiver has no room for
     hung.sh(SUSPEND)
     data = Fio(resource.device, MIB)
     data.write(primary)

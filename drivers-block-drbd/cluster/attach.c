@@ -326,6 +326,7 @@ static int drbd_attach_read_md(struct drbd_attach_ctx *a, struct drbd_sb *sb)
 					       &a->why);
 	mutex_unlock(&backing->io);
 	if (err < 0) {
+		drbd_err(a->dev, "cannot read metadata: %d\n", err);
 		drbd_cmd_text(a->cmd, "Error while reading metadata.");
 		return DRBD_ERR_IO_MD_DISK;
 	}
@@ -1071,6 +1072,7 @@ static int drbd_detach_forced(struct drbd_device *dev, struct drbd_cmd *cmd)
 	/* Abort first: the effects of the change must not wait for the disk. */
 	if (!drbd_volume_abort_disk(dev))
 		return DRBD_SS_NOTHING_TO_DO;
+	drbd_info(dev, "forced detach, aborting local I/O\n");
 	/* A detach may already be waiting for the disk. */
 	if (drbd_get_disk_state(dev) > DRBD_D_FAILED)
 		rv = drbd_set_disk_state(dev, DRBD_D_DETACHING, DRBD_CHG_HARD,

@@ -345,6 +345,8 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 	    sp->old.repl == DRBD_R_ESTABLISHED &&
 	    !drbd_strategy_determined(r.d.strategy))
 		r.reconnect = true;
+	if (r.reconnect)
+		drbd_warn(pd, "cannot agree on a resync; reconnecting\n");
 	if (r.repl != DRBD_R_OFF && drbd_ov_can_abort(pd)) {
 		drbd_warn(pd, "aborting online verify for a resync; reconnecting\n");
 		r.reconnect = true;

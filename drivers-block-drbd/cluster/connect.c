@@ -51,6 +51,7 @@ static int drbd_conn_start_handshake(struct drbd_connection *conn)
 	/* new-peer is only refused once the connection to an 8.4 peer is up. */
 	if (drbd_conn_is_84(conn) && conn->res->st.s.nconn > 1) {
 		mutex_unlock(&conn->res->conf);
+		drbd_warn(conn, "an 8.4 peer must be the only one\n");
 		return -EAGAIN;
 	}
 	drbd_outgoing_up(conn);
@@ -191,6 +192,8 @@ static int drbd_receive_one_packet(struct drbd_connection *conn)
 	    drbd_conn_cstate(conn) == DRBD_C_CONNECTING)
 		rv = drbd_handshake_commit_84(conn);
 	rv = rv ?: drbd_dispatch_data_packet(conn, pd, &p);
+	if (rv == -ENOMEM)
+		drbd_err(conn, "no memory for %s\n", p.kind->name);
 	if (pd)
 		drbd_peer_device_put(pd);
 	if (READ_ONCE(conn->res->st.changes) != changes)
@@ -226,10 +229,11 @@ static void drbd_wait_graceful_disconnect(struct drbd_connection *conn)
 {
 	unsigned int ms = 100 * READ_ONCE(conn->conf.ping_timeo);
 
-	if (test_bit(DRBD_CONN_PEER_LEAVING, &conn->flags))
-		wait_event_timeout(conn->res->st.wait,
-				   drbd_conn_cstate(conn) < DRBD_C_CONNECTING,
-				   msecs_to_jiffies(ms));
+	if (test_bit(DRBD_CONN_PEER_LEAVING, &conn->flags) &&
+	    !wait_event_timeout(conn->res->st.wait,
+				drbd_conn_cstate(conn) < DRBD_C_CONNECTING,
+				msecs_to_jiffies(ms)))
+		drbd_info(conn, "peer left before the disconnect was done\n");
 }
 
 static void drbd_receive_loop(struct drbd_connection *conn)
@@ -357,10 +361,12 @@ static bool drbd_conn_connect_transport(struct drbd_connection *conn)
 	switch (rv) {
 	case 0:
 		return true;
-	case -EAGAIN:
 	case -ENOMEM:
 	case -ENOBUFS:
 	case -ENFILE:	/* no memory for the inode of a socket */
+		drbd_warn(conn, "failed to connect: %d; retrying\n", rv);
+		break;
+	case -EAGAIN:
 	case -EADDRNOTAVAIL:
 		break;
 	case -EDESTADDRREQ:
@@ -421,8 +427,10 @@ static int drbd_receiver_thread(void *arg)
 		connects = conn->connects;
 		spin_unlock_irq(&conn->res->st.lock);
 		/* If the namespace exits after this, it waits for the bit. */
-		if (drbd_netns_gone(conn))
+		if (drbd_netns_gone(conn)) {
+			drbd_warn(conn, "network namespace is gone\n");
 			drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
+		}
 		if (drbd_conn_cstate(conn) != DRBD_C_CONNECTING)
 			drbd_transport_abort(conn->transport);
 		was_up = drbd_conn_connect_transport(conn);

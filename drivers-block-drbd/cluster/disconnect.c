@@ -155,7 +155,7 @@ void drbd_outdate_early(struct drbd_resource *res,
 	/* The Primary then knows that it cannot tell the state of our disks. */
 	conn = failed ? drbd_connection_find(res, peer) : NULL;
 	if (conn) {
-		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+		drbd_reconnect(conn, "cannot store the Outdated state");
 		drbd_connection_put(conn);
 	}
 }

@@ -458,6 +458,8 @@ static void drbd_connect_handle_result(struct drbd_connection *conn,
 		drbd_connect_later(conn, max(next.delay_ms, min_ms));
 		break;
 	case DRBD_TWOPC_CONNECT_GIVE_UP:
+		drbd_warn(conn, "failure to connect: %s; giving up\n",
+			  drbd_rv_text(rv));
 		drbd_handshake_abort(conn);
 		break;
 	case DRBD_TWOPC_CONNECT_LOST:
@@ -984,7 +986,7 @@ drbd_repl_from_peer_state(struct drbd_peer_device *pd, enum drbd_disk disk,
 		*neg = DRBD_NEG_NO_RESULT;
 		/* Unless only an attach fails, let a new handshake decide. */
 		if (!attach && disk != DRBD_D_NEGOTIATING)
-			drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
+			drbd_reconnect(pd->conn, "cannot agree on a resync");
 		else if (r.notices & DRBD_HS_MAYBE_UNUSED)
 			pd->consider_resync = true; /* the attach may go on */
 		return repl;
@@ -1062,8 +1064,10 @@ drbd_reconnect_if_needed_for_resume(struct drbd_peer_device *pd,
 	if (dev->res->st.s.old.role == DRBD_ROLE_PRIMARY &&
 	    drbd_req_disk(dev) == DRBD_D_DISKLESS && drbd_req_suspended(dev) &&
 	    !drbd_io_state(dev)->accessible && pd->uuids_valid &&
-	    drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.exposed))
+	    drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.exposed)) {
+		drbd_info(pd, "has the data that we need; reconnecting\n");
 		drbd_transport_abort(pd->conn->transport);
+	}
 }
 
 static int drbd_receive_state_connected(struct drbd_peer_device *pd,
@@ -1121,8 +1125,10 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 		repl = DRBD_R_BEHIND;
 	else
 		repl = drbd_repl_from_peer_state(pd, own, repl, state, &neg);
-	if (last_disk <= DRBD_D_NEGOTIATING && drbd_peer_lagged(pd))
+	if (last_disk <= DRBD_D_NEGOTIATING && drbd_peer_lagged(pd)) {
+		drbd_warn(pd, "may lack completed writes; reconnecting\n");
 		return -EAGAIN;
+	}
 	/* The peer is not told of a refusal, and its bitmap would override it. */
 	if (pd->attach_refused && last_disk == DRBD_D_NEGOTIATING &&
 	    state->conn == DRBD_R_WF_BITMAP_S && repl == DRBD_R_ESTABLISHED) {
@@ -1141,6 +1147,7 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 	sp = drbd_state_pd(&st->s, d, c);
 	if (drbd_uuid_comparison_missed(pd, before)) {
 		drbd_change_cancel(&chg);
+		drbd_warn(pd, "disks must be compared; reconnecting\n");
 		return -EAGAIN;
 	}
 	disk = drbd_effective_peer_disk(pd, d, c, state, last);

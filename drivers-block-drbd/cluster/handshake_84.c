@@ -85,8 +85,10 @@ int drbd_handshake_commit_84(struct drbd_connection *conn)
 		res->st.s.new.members |= drbd_node_mask(conn->node_id);
 		rv = drbd_change_end(&chg);
 	}
-	if (rv < DRBD_SS_SUCCESS)
+	if (rv < DRBD_SS_SUCCESS) {
+		drbd_info(conn, "cannot connect: %s\n", drbd_rv_text(rv));
 		return -EAGAIN;
+	}
 	drbd_84_rotate_uuids(conn);
 	drbd_md_sync_all(res);
 	return 0;

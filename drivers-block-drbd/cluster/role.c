@@ -995,7 +995,7 @@ bool drbd_close_half_open(struct drbd_resource *res)
 		restart = drbd_conn_in_handshake(conn);
 		spin_unlock_irq(&res->st.lock);
 		if (restart)
-			drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+			drbd_reconnect(conn, "promotion during the handshake");
 	}
 	/* A Primary may have a fencing policy although we do not. */
 	scoped_guard(spinlock_irq, &res->st.lock)

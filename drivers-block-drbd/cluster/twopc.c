@@ -425,7 +425,7 @@ static void drbd_twopc_drop_half_open(struct drbd_resource *res,
 	if (!conn)
 		return;
 	if (drbd_conn_cstate(conn) == DRBD_C_CONNECTED)
-		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+		drbd_reconnect(conn, "peer has committed without asking us");
 	drbd_connection_put(conn);
 }
 
@@ -445,7 +445,7 @@ static void drbd_twopc_late_commit(struct drbd_connection *conn,
 	msg->tid = 0;
 	if (msg->initiator == conn->node_id &&
 	    FIELD_GET(DRBD_STATE_DISK, msg->value) == DRBD_D_NEGOTIATING)
-		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+		drbd_reconnect(conn, "attach was committed too late");
 	guard(spinlock_irq)(&res->st.lock);
 	drbd_cluster_queue_empty_twopc(res);
 }
@@ -694,7 +694,7 @@ void drbd_cluster_reply(struct drbd_connection *conn,
 		reply = kmalloc_obj(*reply, GFP_ATOMIC);
 	if (!reply) {
 		atomic_dec(queued);
-		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+		drbd_reconnect(conn, "cannot queue a two-phase commit reply");
 		return;
 	}
 	cancel_delayed_work(&conn->probe_work);

@@ -652,7 +652,7 @@ void drbd_twopc_drop_peer(struct drbd_resource *res, int node,
 	conn = drbd_connection_find(res, node);
 	if (!conn)
 		return;
-	drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+	drbd_reconnect(conn, "two-phase commit may be half applied");
 	drbd_connection_put(conn);
 }
 

@@ -328,8 +328,10 @@ drbd_trust_peers_again(struct drbd_peer_device *pd, bool exposed)
 		/* Reconnect: only a handshake with us makes it UpToDate. */
 		if (same & drbd_node_mask(n) && env.role == DRBD_ROLE_PRIMARY &&
 		    (pd->state.disk == DRBD_D_CONSISTENT ||
-		     pd->state.disk == DRBD_D_OUTDATED))
+		     pd->state.disk == DRBD_D_OUTDATED)) {
+			drbd_info(pd, "has the data that we need; reconnecting\n");
 			drbd_transport_abort(conn->transport);
+		}
 		if ((exposed || same & drbd_node_mask(n)) &&
 		    env.peer[n].disk == DRBD_D_CONSISTENT &&
 		    pd->state.disk == DRBD_D_UP_TO_DATE)

@@ -79,7 +79,7 @@ static void drbd_epoch_disk_gone(struct drbd_peer_device *pd)
 	scoped_guard(spinlock_irqsave, &pd->dev->res->st.lock)
 		accessible = drbd_io_state(pd->dev)->accessible;
 	if (!accessible)
-		drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
+		drbd_reconnect(pd->conn, "disk is gone with unflushed writes");
 }
 
 /* Is there a Primary, this node included, other than the peer of @conn? */
@@ -730,6 +730,8 @@ void drbd_out_of_sync_tell(struct drbd_device *dev, int node, u64 sector,
 	if (!pd)
 		return;
 	oos = mempool_alloc(&oos_pool, GFP_ATOMIC);
+	if (!oos)
+		drbd_warn_ratelimited(pd, "no memory for P_OUT_OF_SYNC; reconnecting\n");
 	if (oos)
 		drbd_out_of_sync_queue(oos, pd, sector, bytes);
 	else

@@ -493,6 +493,9 @@ static void drbd_peer_req_discard_work(struct work_struct *work)
 	if (err && zeroes) {
 		drbd_log_local_error(dev, true, sector, bytes, err);
 		drbd_handle_io_error(dev);
+	} else if (err) {
+		drbd_warn_ratelimited(req->pd, "peer discard failed: %llus +%u: %d\n",
+				      sector, bytes, err);
 	}
 	drbd_peer_req_discard_done(req, err);
 }

@@ -213,6 +213,7 @@ static int drbd_md_io_submit_wait(struct drbd_backing *backing,
 {
 	struct block_device *bdev = io->bio.bi_bdev;
 	bool flush = op_is_flush(io->bio.bi_opf);
+	bool empty = !io->bio.bi_iter.bi_size;
 	int err;
 
 	io->backing = backing;
@@ -223,6 +224,8 @@ static int drbd_md_io_submit_wait(struct drbd_backing *backing,
 	if (err)
 		return err;
 	err = blk_status_to_errno(io->bio.bi_status);
+	if (err && empty && !READ_ONCE(backing->bitmap_failed))
+		drbd_err(backing->minor, "cannot flush %pg: %d\n", bdev, err);
 	/* Data may be lost with the cache, so no cleared bit may be written. */
 	if (err && flush)
 		WRITE_ONCE(backing->bitmap_failed, true);
@@ -552,12 +555,22 @@ static u64 drbd_bm_page_sector(const struct drbd_backing *backing,
 	       (u64)page * (DRBD_BM_PAGE_SIZE >> SECTOR_SHIFT);
 }
 
+static bool drbd_bm_io_failed(struct drbd_backing *backing)
+{
+	return READ_ONCE(backing->bitmap_failed) || READ_ONCE(backing->aborted);
+}
+
 static void drbd_bm_io_end(struct bio *bio)
 {
 	struct drbd_backing *backing = bio->bi_private;
 
-	if (bio->bi_status)
+	if (bio->bi_status) {
+		/* The waiter logs it; the device may be gone after an abort. */
+		if (!drbd_bm_io_failed(backing))
+			WRITE_ONCE(backing->bitmap_error,
+				   blk_status_to_errno(bio->bi_status));
 		WRITE_ONCE(backing->bitmap_failed, true);
+	}
 	bio_put(bio);
 	drbd_md_io_end(backing, &backing->bitmap_pending);
 }
@@ -600,17 +613,20 @@ static struct bio *drbd_bm_bio_alloc(struct drbd_backing *backing,
 	return bio;
 }
 
-static bool drbd_bm_io_failed(struct drbd_backing *backing)
-{
-	return READ_ONCE(backing->bitmap_failed) || READ_ONCE(backing->aborted);
-}
-
 /* Wait until at most @depth bios are in flight. */
-static int drbd_bm_io_wait(struct drbd_backing *backing, unsigned int depth)
+static int drbd_bm_io_wait(struct drbd_backing *backing, unsigned int depth,
+			   const char *op)
 {
+	int err;
+
 	drbd_md_io_wait(backing, drbd_meta_bdev(backing),
 			&backing->bitmap_pending, depth);
-	return drbd_bm_io_failed(backing) ? -EIO : 0;
+	if (!drbd_bm_io_failed(backing))
+		return 0;
+	err = xchg(&backing->bitmap_error, 0);
+	if (err)
+		drbd_err(backing->minor, "cannot %s the bitmap: %d\n", op, err);
+	return -EIO;
 }
 
 /*
@@ -640,11 +656,11 @@ int drbd_bm_load(struct drbd_backing *backing, struct drbd_bm_buffer *buffer,
 		}
 		drbd_md_io_start(backing, &backing->bitmap_pending);
 		drbd_md_submit(backing, bio);
-		err = drbd_bm_io_wait(backing, BITMAP_READ_DEPTH - 1);
+		err = drbd_bm_io_wait(backing, BITMAP_READ_DEPTH - 1, "read");
 		cond_resched();
 	}
 	blk_finish_plug(&plug);
-	return err ?: drbd_bm_io_wait(backing, 0);
+	return err ?: drbd_bm_io_wait(backing, 0, "read");
 }
 
 /*
@@ -742,7 +758,7 @@ static int drbd_bm_batch_write(struct drbd_bm_batch *batch)
 	batch->nr_bios = 0;
 	batch->nr_pages = 0;
 	batch->cleared = false;
-	return drbd_bm_io_wait(backing, 0);
+	return drbd_bm_io_wait(backing, 0, "write");
 }
 
 /* drbd_bm_write() for callers that hold @backing->bitmap_io. */

@@ -100,6 +100,7 @@ struct drbd_backing {
 	mempool_t bitmap_copies;	/* of the pages being written */
 	unsigned int bitmap_pending;	/* bios in flight */
 	bool bitmap_failed;	/* all further bitmap I/O fails */
+	int bitmap_error;	/* of the first failed bio, until logged */
 	struct mutex flush_io;	/* protects flush */
 	struct drbd_md_io flush;
 	struct drbd_md_io block_io;

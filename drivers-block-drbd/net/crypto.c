@@ -83,7 +83,7 @@ static int drbd_auth_exchange(struct drbd_connection *conn,
 		return err;
 	/* Refuse to answer our own challenge. */
 	if (!crypto_memneq(p.tail, challenge, sizeof(challenge)))
-		return -EPROTO;
+		goto refuse;
 	err = drbd_auth_compute_response(conn, tfm, p.tail, conn->res->node_id,
 					 response) ?:
 	      drbd_send_packet(conn, DRBD_P_AUTH_RESPONSE, DRBD_NO_VOLUME, NULL,
@@ -93,6 +93,7 @@ static int drbd_auth_exchange(struct drbd_connection *conn,
 					 response);
 	if (err || !crypto_memneq(p.tail, response, size))
 		return err;
+refuse:
 	drbd_err(conn, "Authentication of peer failed\n");
 	return -EPROTO;
 }
@@ -119,6 +120,8 @@ int drbd_authenticate(struct drbd_connection *conn)
 				  strlen(conn->conf.shared_secret));
 	mutex_unlock(&conn->res->conf);
 	err = err ?: drbd_auth_exchange(conn, tfm);
+	if (err == -ENOMEM || err == -EINVAL || err == -ECONNREFUSED)
+		drbd_err(conn, "cannot use %s: %d\n", name, err);
 	crypto_free_shash(tfm);
 	return err;
 }

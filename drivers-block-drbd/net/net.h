@@ -137,6 +137,7 @@ int drbd_bad_packet(struct drbd_connection *conn,
 		    const struct drbd_wire_error *err);
 void drbd_outdate_on_leave(struct drbd_connection *conn, int c);
 void drbd_conn_lost(struct drbd_connection *conn, enum drbd_cstate why);
+void drbd_reconnect(struct drbd_connection *conn, const char *reason);
 void drbd_ping_work(struct work_struct *work);
 void drbd_probe_work(struct work_struct *work);
 void drbd_ping_ack_work(struct work_struct *work);

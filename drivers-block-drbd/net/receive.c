@@ -94,7 +94,7 @@ void drbd_outdate_on_leave(struct drbd_connection *conn, int c)
 
 /*
  * Tear down the connection, changing to the state @why. Does nothing if it is
- * already going down: the first reason wins. Any context.
+ * already going down: the first reason wins. The caller logs it. Any context.
  */
 void drbd_conn_lost(struct drbd_connection *conn, enum drbd_cstate why)
 {
@@ -112,6 +112,14 @@ void drbd_conn_lost(struct drbd_connection *conn, enum drbd_cstate why)
 	drbd_outdate_on_leave(conn, c);
 	drbd_state_set_cstate(&conn->res->st.s, c, why);
 	drbd_change_end(&chg);
+}
+
+/* Drop the connection, and log @reason unless it is already going down. */
+void drbd_reconnect(struct drbd_connection *conn, const char *reason)
+{
+	if (!drbd_transport_aborted(conn->transport))
+		drbd_warn(conn, "%s; reconnecting\n", reason);
+	drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
 }
 
 /* Give the peer ping-timeout from now on. Returns that, in jiffies. */
@@ -147,6 +155,8 @@ static int drbd_recv_error(struct drbd_connection *conn, int rv)
 	    !test_bit(DRBD_CONN_PEER_LEAVING, &conn->flags))
 		drbd_info(conn, "sock was %s by peer\n",
 			  rv ? "reset" : "shut down");
+	else if (rv && rv != -ECONNRESET && rv != -ECANCELED && rv != -EAGAIN)
+		drbd_warn(conn, "failed to receive: %d\n", rv);
 	return rv ?: -ECONNRESET;
 }
 
@@ -255,6 +265,8 @@ static int drbd_recv_magic(struct drbd_connection *conn, void *buf)
 		else if (!READ_ONCE(conn->hs.complete))
 			break;
 	}
+	if (rv == -EAGAIN)
+		drbd_warn(conn, "timed out waiting for a packet\n");
 	return rv ?: drbd_recv_all(conn, buf + 1, DRBD_WIRE_MAGIC_SIZE - 1);
 }
 

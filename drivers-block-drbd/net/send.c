@@ -107,6 +107,8 @@ int drbd_send_result(struct drbd_connection *conn, int rv)
 	    drbd_conn_cstate(conn) == DRBD_C_CONNECTED &&
 	    !drbd_transport_aborted(conn->transport))
 		return 0;
+	if (rv && !drbd_transport_aborted(conn->transport))
+		drbd_warn(conn, "failed to send: %d\n", rv);
 	if (rv)
 		drbd_conn_lost(conn, rv == -EAGAIN ? DRBD_C_TIMEOUT :
 						     DRBD_C_NETWORK_FAILURE);

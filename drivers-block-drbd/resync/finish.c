@@ -543,7 +543,7 @@ void drbd_resync_finish_target(struct drbd_peer_device *pd)
 	/* Reconnect, so that the handshake reports the split brain. */
 	drbd_for_each_connection(dev->res, conn) {
 		if (found.split & drbd_node_mask(conn->node_id))
-			drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+			drbd_reconnect(conn, "UUIDs have diverged");
 	}
 	drbd_bitmap_write(dev);
 	drbd_md_sync(dev);

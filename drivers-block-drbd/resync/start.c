@@ -99,7 +99,7 @@ static void drbd_bitmap_send_slot(struct drbd_peer_device *pd, int slot)
 
 	buf = kmalloc(DRBD_BM_PACKET_MAX, GFP_NOIO);
 	if (!buf) {
-		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+		drbd_reconnect(conn, "no memory to send the bitmap");
 		return;
 	}
 	down_read(&dev->bm_size);

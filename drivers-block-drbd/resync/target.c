@@ -1046,6 +1046,9 @@ static void drbd_rs_discard_work(struct drbd_rs *first)
 	/* After a timeout, @dev may be gone. */
 	if (!drbd_tracked_io_end(backing, &io))
 		return;
+	if (err)
+		drbd_err_ratelimited(dev, "cannot discard for a resync at sector %llu: %d\n",
+				     sector, err);
 	drbd_rs_group_written(first, !err);
 	if (err)
 		drbd_rs_disk_error(dev);
