@@ -405,6 +405,8 @@ static const struct refusal refusals[] = {
 	  "p1.repl=PausedSyncT p1.peer_uuid=0x2000", "role=Pri", 0, DRBD_SS_SUCCESS },
 	{ "open device: reader loses data", 1, 1, "open_cnt=1 disk=Diskless",
 	  "c0.cs=Disconnecting p0.repl=Off", 0, DRBD_SS_NO_UP_TO_DATE_DISK },
+	{ "open device: reads fail anyway", 1, 1, "open_cnt=1 disk=Diskless fail_io=1",
+	  "c0.cs=Disconnecting p0.repl=Off", 0, DRBD_SS_SUCCESS },
 	{ "open device: no reader", 1, 1, "disk=Diskless", "c0.cs=Disconnecting p0.repl=Off", 0,
 	  DRBD_SS_SUCCESS },
 	{ "open device: had none before", 1, 1, "open_cnt=1 OFF0 disk=Inconsistent",

@@ -227,7 +227,7 @@ void drbd_resize_fill_request(const struct drbd_resize_request *r,
 			      struct drbd_twopc_request *req);
 void drbd_resize_prepare_reply(struct drbd_resource *res, int volume,
 			       struct drbd_twopc_local *local);
-void drbd_resize_in_doubt(struct drbd_resource *res, int volume);
+void drbd_resize_in_doubt(struct drbd_resource *res, int volume, u64 user_size);
 enum drbd_rv drbd_resize_decide(struct drbd_resize_request *r,
 				const struct drbd_twopc_reply *reply,
 				u64 *size);

@@ -392,8 +392,9 @@ void drbd_handshake_abort(struct drbd_connection *conn)
 }
 
 /*
- * Readers keep this node from connecting while there is a Primary. If they wait
- * for quorum or for data, which takes that connection, they would never close.
+ * Readers keep this node from connecting while there is a Primary, or if that
+ * would leave them without UpToDate data. If they wait for quorum or for data,
+ * which takes that connection, they would never close.
  * After suspend-io, though, it is for the admin to end the wait.
  */
 static void drbd_connect_blocked_by_readers(struct drbd_resource *res)
@@ -625,7 +626,7 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 
 /*
  * A diskless Primary must not use a disk that may lack its completed writes.
- * Wait until another disk has outdated that one, or for the demotion.
+ * Wait until another disk has a newer UUID, or for the demotion.
  */
 static noinline_for_stack bool drbd_peer_lagged(struct drbd_peer_device *pd)
 {
@@ -641,9 +642,24 @@ static noinline_for_stack bool drbd_peer_lagged(struct drbd_peer_device *pd)
 	    !drbd_uuid_equal(*lagged, dev->uuids.exposed) ||
 	    !drbd_uuid_equal(*lagged, pd->uuids.current_uuid))
 		return false;
-	return pd->state.disk > DRBD_D_OUTDATED ||
-	       (pd->state.disk == DRBD_D_OUTDATED &&
-		!drbd_uuid_data_accessible(&env));
+	return pd->state.disk >= DRBD_D_OUTDATED;
+}
+
+/*
+ * Connecting with the exposed UUID would make even an Outdated disk UpToDate.
+ * Returns true if a reconnect can leave it behind, like a rebooted peer.
+ */
+static bool drbd_leave_lagged_peer(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	int d;
+
+	guard(spinlock_irq)(&st->lock);
+	d = drbd_states_dev(st, pd->dev->volume);
+	if (d < 0 || !drbd_state_must_rotate_uuid(&st->s, d))
+		return false;
+	set_bit(DRBD_CONN_PEER_REBOOTED, &pd->conn->flags);
+	return true;
 }
 
 /* Will connecting to this diskless peer outdate our disk? */
@@ -698,8 +714,10 @@ void drbd_handshake_validate_state(struct drbd_connection *conn)
 {
 	struct drbd_change chg;
 	enum drbd_rv rv;
+	bool primary;
 
 	drbd_change_begin(&chg, &conn->res->st, DRBD_CHG_PREPARE);
+	primary = conn->res->st.s.old.role == DRBD_ROLE_PRIMARY;
 	drbd_connect_propose(conn, true);
 	rv = drbd_change_check(&chg);
 	drbd_change_cancel(&chg);
@@ -708,6 +726,9 @@ void drbd_handshake_validate_state(struct drbd_connection *conn)
 	if (!drbd_handshake_log_suppressed(conn))
 		drbd_info(conn, "cannot connect: %s%s%s\n", drbd_rv_text(rv),
 			  chg.why.text[0] ? ": " : "", chg.why.text);
+	/* A Secondary only needs good data for its readers. */
+	if (rv == DRBD_SS_NO_UP_TO_DATE_DISK && !primary)
+		rv = DRBD_SS_PRIMARY_READER;
 	if (rv == DRBD_SS_PRIMARY_READER)
 		drbd_connect_blocked_by_readers(conn->res);
 	/* Other reasons are transient, such as a resync with a third node. */
@@ -912,6 +933,8 @@ static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 	if (r.outcome == DRBD_OUTCOME_CONNECT && drbd_peer_lagged(pd)) {
 		if (!drbd_handshake_log_suppressed(conn))
 			drbd_warn(pd, "may lack completed writes; waiting for another disk\n");
+		if (drbd_leave_lagged_peer(pd))
+			return -EAGAIN;
 		pd->hs.outcome = DRBD_OUTCOME_RETRY;
 	}
 	pd->hs_outdate = drbd_outdated_by_peer(pd);

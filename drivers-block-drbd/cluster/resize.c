@@ -829,14 +829,24 @@ void drbd_resize_prepare_reply(struct drbd_resource *res, int volume,
 		drbd_device_put(dev);
 }
 
-void drbd_resize_in_doubt(struct drbd_resource *res, int volume)
+/*
+ * Other nodes may have grown, and cannot go back. So raise the configured size
+ * as the PREPARE asked, to be able to follow them. If the resize was aborted,
+ * the next handshake with its initiator restores the smaller one.
+ */
+void drbd_resize_in_doubt(struct drbd_resource *res, int volume, u64 user_size)
 {
 	struct drbd_device *dev = drbd_device_find(res, volume);
 
 	if (!dev)
 		return;
-	scoped_guard(spinlock_irq, &res->st.lock)
+	scoped_guard(spinlock_irq, &res->st.lock) {
+		u64 limit = dev->disk_conf.disk_size;
+
+		if (limit && (!user_size || user_size > limit))
+			dev->disk_conf.disk_size = user_size;
 		dev->resize_in_doubt = true;
+	}
 	drbd_device_put(dev);
 }
 

@@ -311,7 +311,7 @@ static void drbd_twopc_run_action(struct drbd_resource *res,
 		break;
 	case DRBD_TWOPC_IN_DOUBT:
 		if (a->msg.resize)
-			drbd_resize_in_doubt(res, a->msg.volume);
+			drbd_resize_in_doubt(res, a->msg.volume, a->msg.size);
 		else
 			drbd_twopc_drop_peer(res, a->msg.initiator, &a->msg);
 		break;

@@ -25,6 +25,23 @@ static int drbd_req_unknown_reply(struct drbd_connection *conn,
 	return -EPROTO;
 }
 
+/*
+ * With protocols A and B, @node can fail a write that has completed. If no disk
+ * stores the next UUID, it looks as good as a peer that has the write.
+ */
+static void drbd_note_late_failure(struct drbd_req *req, int node)
+{
+	int other;
+
+	if (req->master || !req->uuid || !(req->r.net[node] & DRBD_REQ_NET_OK))
+		return;
+	drbd_request_for_each_peer(&req->r, other) {
+		if (other != node &&
+		    req->r.net[other] & (DRBD_REQ_NET_OK | DRBD_REQ_NET_LOST))
+			req->dev->lagged[node] = req->uuid;
+	}
+}
+
 static int drbd_req_got_neg_ack(struct drbd_connection *conn, u32 number,
 				int volume, const struct drbd_wire_block *w,
 				enum drbd_request_event event)
@@ -40,6 +57,8 @@ static int drbd_req_got_neg_ack(struct drbd_connection *conn, u32 number,
 	dev = xa_load(&res->devices, volume);
 	if (dev)
 		req = drbd_req_find(dev, w->sector, w->block_id);
+	if (req && number == DRBD_P_NEG_ACK)
+		drbd_note_late_failure(req, conn->node_id);
 	if (req)
 		drbd_req_event(req, event, conn->node_id, false);
 	/*

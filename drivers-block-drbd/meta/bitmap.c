@@ -380,8 +380,9 @@ void drbd_bm_apply_handshake(struct drbd_peer_device *pd,
 	if (todo.slot_uuid)
 		drbd_uuid_replace_slot(&dev->uuids, node, todo.slot_uuid,
 				       dev->res->dagtag.now);
-	/* The peer has shown which UUID it has. */
-	dev->uuids.slots[node].fallback = 0;
+	/* The peer has shown which UUID its disk has, unless it is detached. */
+	if (r->d.rule != DRBD_RULE_NONE)
+		dev->uuids.slots[node].fallback = 0;
 	/* The bits need not cover all changes since that UUID. */
 	if (todo.slot_uuid && todo.op == DRBD_BITMAP_KEEP)
 		drbd_bm_mark_partial_nodes(dev, drbd_node_mask(node));

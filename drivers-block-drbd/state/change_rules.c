@@ -641,6 +641,15 @@ static void outdate_instead_of_consistent(const struct rule_ctx *at)
 	    at->pd->new.disk == DRBD_D_UP_TO_DATE &&
 	    at->conn->new.peer_role == DRBD_ROLE_PRIMARY)
 		at->dev->new.disk = DRBD_D_OUTDATED;
+	/* Likewise if the source becomes UpToDate next to a Primary. */
+	if (at->dev->new.disk == DRBD_D_CONSISTENT &&
+	    !at->dev->was_up_to_date &&
+	    at->pd->old.disk == DRBD_D_CONSISTENT &&
+	    at->pd->new.disk == DRBD_D_UP_TO_DATE && !at->pd->stable &&
+	    drbd_uuid_equal(at->pd->current_uuid, at->dev->current_uuid) &&
+	    drbd_state_peer_is_primary(at->s) &&
+	    !drbd_state_foreign_primary(at->s, at->d))
+		at->dev->new.disk = DRBD_D_OUTDATED;
 }
 
 /*

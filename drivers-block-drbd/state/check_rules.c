@@ -246,7 +246,8 @@ static enum drbd_rv check_data_access(const struct check_ctx *at)
 	if (at->s->new.role == DRBD_ROLE_PRIMARY &&
 	    (at->s->old.role != DRBD_ROLE_PRIMARY || before))
 		return DRBD_SS_NO_UP_TO_DATE_DISK;
-	if (at->dev->open && !at->dev->writable && before)
+	if (at->dev->open && !at->dev->writable && before &&
+	    !at->s->new.fail_io)
 		return DRBD_SS_NO_UP_TO_DATE_DISK;
 	return DRBD_SS_SUCCESS;
 }
