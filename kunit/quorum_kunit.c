@@ -290,6 +290,12 @@ static const struct decide_row decide_rows[] = {
 	{ 'U', "Uqj D", MAJ, OFF, 1, 1, 2, 2, 0, 2, 2, 1, '-' },
 	{ 'U', "Uj D", MAJ, OFF, 0, 0, 2, 2, 0, 2, 2, 1, '-' },
 	{ 'U', "Uqj M", MAJ, OFF, 0, 0, 2, 2, 0, 2, 2, 1, '-' },
+	/* Returning voters; the digit is redundancy_of before the change. */
+	{ 'U', "P P 1", MAJ, ALL, 1, 1, 3, 2, 1, 3, 1, 1, '-' },
+	{ 'U', "U P 1", MAJ, ALL, 1, 1, 3, 2, 2, 3, 2, 1, '-' },
+	{ 'U', "P P 2", MAJ, ALL, 1, 1, 3, 2, 2, 3, 1, 0, '-' },
+	{ 'U', "P K 1", MAJ, ALL, 1, 1, 3, 2, 3, 2, 1, 0, '-' },
+	{ 'U', "P P 1", MAJ, ALL, 0, 0, 3, 2, 3, 3, 1, 0, '-' },
 	/* An odd number of voters has no tie. */
 	{ 'U', "U K K K D", MAJ, OFF, 1, 1, 5, 3, 0, 2, 2, 0, '-' },
 	/* Two short of a majority. */
@@ -394,6 +400,10 @@ static void quorum_decide_test(struct kunit *test)
 			self.forced = true;
 		if (strchr("q?!j+ ", *p))
 			continue;
+		if (strchr("12", *p)) {
+			self.redundancy_of = *p - '0';
+			continue;
+		}
 		if (id == 3)
 			id = DRBD_NODES - 5;
 		decide_peer(&self, id, &nodes[id], *p);

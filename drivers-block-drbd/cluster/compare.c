@@ -132,6 +132,11 @@ static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 		if (env.peer[i].repl == DRBD_R_SYNC_TARGET)
 			break;
 	}
+	h->is_source = drbd_any_peer_in(dev, DRBD_R_WF_BITMAP_S) ||
+		       drbd_any_peer_in(dev, DRBD_R_SYNC_SOURCE) ||
+		       drbd_any_peer_in(dev, DRBD_R_PAUSED_SYNC_S);
+	h->is_target = drbd_any_peer_in(dev, DRBD_R_WF_BITMAP_T) ||
+		       h->other_source != DRBD_NO_NODE;
 	h->partial = drbd_bm_partial_nodes(dev);
 	h->csums = env.csums;
 	drbd_add_last_peer_uuids(dev, &env);

@@ -303,7 +303,8 @@ static int drbd_rx_disconnect(struct drbd_connection *conn,
 			      struct drbd_peer_device *pd,
 			      struct drbd_packet *p)
 {
-	drbd_warn(conn, "peer refuses to connect, see the kernel log there\n");
+	if (!drbd_handshake_is_dry_run(conn))
+		drbd_warn(conn, "peer refuses to connect, see the kernel log there\n");
 	drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
 	return 0;
 }

@@ -217,6 +217,7 @@ static void drbd_state_compute_quorum(struct drbd_states *st, unsigned int d,
 		.had_quorum = sd->old.have_quorum,
 		.forced = flags & DRBD_CHG_FORCE_QUORUM,
 		.members = st->s.new.members,
+		.redundancy_of = sd->old.redundancy_of,
 	};
 	unsigned int c, i;
 

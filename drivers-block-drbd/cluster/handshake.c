@@ -459,8 +459,9 @@ static void drbd_connect_handle_result(struct drbd_connection *conn,
 		drbd_connect_later(conn, max(next.delay_ms, min_ms));
 		break;
 	case DRBD_TWOPC_CONNECT_GIVE_UP:
-		drbd_warn(conn, "failure to connect: %s; giving up\n",
-			  drbd_rv_text(rv));
+		if (!drbd_handshake_is_dry_run(conn))
+			drbd_warn(conn, "failure to connect: %s; giving up\n",
+				  drbd_rv_text(rv));
 		drbd_handshake_abort(conn);
 		break;
 	case DRBD_TWOPC_CONNECT_LOST:
@@ -626,15 +627,20 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 
 /*
  * A diskless Primary must not use a disk that may lack its completed writes.
- * Wait until another disk has a newer UUID, or for the demotion.
+ * Wait until another disk has outdated that one, or for the demotion.
  */
 static noinline_for_stack bool drbd_peer_lagged(struct drbd_peer_device *pd)
 {
 	struct drbd_device *dev = pd->dev;
 	u64 *lagged = &dev->lagged[pd->conn->node_id];
 	struct drbd_uuid_env env;
+	struct drbd_req *req;
 
 	guard(spinlock_irq)(&dev->res->st.lock);
+	if (pd->state.disk >= DRBD_D_OUTDATED) {
+		list_for_each_entry(req, &dev->res->writes, writes)
+			drbd_req_mark_lagged(req);
+	}
 	drbd_volume_uuid_env(dev, &env);
 	if (env.role != DRBD_ROLE_PRIMARY)
 		*lagged = 0;
@@ -642,24 +648,9 @@ static noinline_for_stack bool drbd_peer_lagged(struct drbd_peer_device *pd)
 	    !drbd_uuid_equal(*lagged, dev->uuids.exposed) ||
 	    !drbd_uuid_equal(*lagged, pd->uuids.current_uuid))
 		return false;
-	return pd->state.disk >= DRBD_D_OUTDATED;
-}
-
-/*
- * Connecting with the exposed UUID would make even an Outdated disk UpToDate.
- * Returns true if a reconnect can leave it behind, like a rebooted peer.
- */
-static bool drbd_leave_lagged_peer(struct drbd_peer_device *pd)
-{
-	struct drbd_states *st = &pd->dev->res->st;
-	int d;
-
-	guard(spinlock_irq)(&st->lock);
-	d = drbd_states_dev(st, pd->dev->volume);
-	if (d < 0 || !drbd_state_must_rotate_uuid(&st->s, d))
-		return false;
-	set_bit(DRBD_CONN_PEER_REBOOTED, &pd->conn->flags);
-	return true;
+	return pd->state.disk > DRBD_D_OUTDATED ||
+	       (pd->state.disk == DRBD_D_OUTDATED &&
+		!drbd_uuid_data_accessible(&env));
 }
 
 /* Will connecting to this diskless peer outdate our disk? */
@@ -933,8 +924,6 @@ static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 	if (r.outcome == DRBD_OUTCOME_CONNECT && drbd_peer_lagged(pd)) {
 		if (!drbd_handshake_log_suppressed(conn))
 			drbd_warn(pd, "may lack completed writes; waiting for another disk\n");
-		if (drbd_leave_lagged_peer(pd))
-			return -EAGAIN;
 		pd->hs.outcome = DRBD_OUTCOME_RETRY;
 	}
 	pd->hs_outdate = drbd_outdated_by_peer(pd);

@@ -537,6 +537,31 @@ static bool would_follow_target(const struct drbd_handshake *h,
 }
 
 /*
+ * Within one generation, each pair of disks picks its own source, so resyncs
+ * could form a ring that leaves all of them Inconsistent. Connects are
+ * serialized, and the one that closes a ring has a source that is a target
+ * already. So wait until the peer sees this disk as Inconsistent.
+ *
+ * An attaching disk can become source and target in one step. So a node that is
+ * a source itself does not follow it, but leaves the decision to a connect.
+ * A Primary wins all its ties, and may need this connection for data or quorum.
+ */
+static bool may_close_ring(const struct drbd_handshake *h,
+			   enum drbd_strategy strategy)
+{
+	enum drbd_repl repl =
+		drbd_strategy_repl(strategy, h->role, h->peer_role);
+
+	if (h->dry_run || min(h->disk, h->peer_disk) < DRBD_D_OUTDATED ||
+	    !drbd_uuid_equal(h->c.self, h->c.view->current_uuid))
+		return false;
+	if (h->attach)
+		return h->is_source && repl == DRBD_R_WF_BITMAP_T &&
+		       h->peer_role != DRBD_ROLE_PRIMARY;
+	return h->c.connecting && h->is_target && repl == DRBD_R_WF_BITMAP_S;
+}
+
+/*
  * Between Secondaries, a split brain may vanish once a Primary's writes have
  * arrived. One with a Primary is real; ignoring it would make the diverged disk
  * UpToDate. A connect is retried until both nodes are stable and the policies
@@ -684,7 +709,7 @@ static void handshake_decide(const struct drbd_handshake *h,
 	if (r->outdate || would_lose_last_disk(h, &r->d) ||
 	    would_outdate_newer_data(h, r->d.strategy) ||
 	    primary_would_switch_data(h, r->d.strategy) ||
-	    would_follow_fork(h, r))
+	    would_follow_fork(h, r) || may_close_ring(h, r->d.strategy))
 		r->d.strategy = DRBD_RETRY_CONNECT;
 	if (would_follow_target(h, r->d.strategy)) {
 		r->notices |= DRBD_HS_PEER_IS_TARGET;

@@ -57,6 +57,8 @@ struct drbd_handshake {
 	bool revert_overdue;		/* the peer has failed to revert */
 	enum drbd_demotion demotion;
 	int other_source;		/* third node we resync from, if any */
+	bool is_source;			/* of any resync, or about to be */
+	bool is_target;			/* likewise */
 	u64 partial;			/* nodes whose bitmaps are incomplete */
 	bool csums;	/* some connection has csums-alg; see slots_to_inherit() */
 };

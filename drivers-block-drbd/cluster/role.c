@@ -995,7 +995,7 @@ bool drbd_close_half_open(struct drbd_resource *res)
 		restart = drbd_conn_in_handshake(conn);
 		spin_unlock_irq(&res->st.lock);
 		if (restart)
-			drbd_reconnect(conn, "promotion during the handshake");
+			drbd_reconnect(conn, "outdate during the handshake");
 	}
 	/* A Primary may have a fencing policy although we do not. */
 	scoped_guard(spinlock_irq, &res->st.lock)
@@ -1022,16 +1022,16 @@ void drbd_fence_resume_io(struct drbd_connection *conn, bool anyway)
 	drbd_change_end(&chg);
 }
 
-/* The only disk of a volume cannot miss a write. */
-static bool drbd_other_disks_exist(const struct drbd_state_dev *dev)
+static unsigned int drbd_count_other_disks(const struct drbd_state_dev *dev)
 {
+	unsigned int n = 0;
 	int node;
 
 	for (node = 0; node < DRBD_NODES; node++) {
 		if (dev->slot_flags[node] & DRBD_MDF_HAVE_BITMAP)
-			return true;
+			n++;
 	}
-	return false;
+	return n;
 }
 
 /*
@@ -1070,10 +1070,21 @@ drbd_fence_propose_result(struct drbd_connection *conn,
 
 	for (d = 0; d < s->ndev; d++) {
 		struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
+		struct drbd_device *dev =
+			xa_load(&conn->res->devices, s->dev[d].volume);
+		unsigned int others = drbd_count_other_disks(&s->dev[d]);
 
+		/*
+		 * Absent disks can make each other UpToDate between two calls
+		 * of the helper, so quorum must not rely on its result. Up to
+		 * three nodes accept that, to let the last one go on alone.
+		 */
+		if (dev && others > 2)
+			dev->doubted |= drbd_node_mask(conn->node_id);
 		/* DUnknown sorts above Outdated, so it is limited as well. */
 		pd->new.disk = min(pd->new.disk, result->pdsk);
-		if (drbd_other_disks_exist(&s->dev[d]))
+		/* The only disk of a volume cannot miss a write. */
+		if (others)
 			s->dev[d].new.disk =
 				min(s->dev[d].new.disk, result->disk);
 		if (drbd_fence_settles_disk(s, d))

@@ -113,6 +113,7 @@ struct drbd_interval *drbd_interval_next(struct drbd_device *dev, u64 sector,
  * @uuid: from drbd_write_uuid(), likewise
  * @epoch: epoch number
  * @marked: mask of the peers that only know of it from our bitmap
+ * @lacking: mask of the peers that have failed it after its completion
  * @begun: time of allocation, in jiffies
  * @sent: time it was last sent to any peer, or else logged, in jiffies
  * @ack: the peer ack of older writes; see drbd_req_peer_ack_due()
@@ -142,6 +143,7 @@ struct drbd_req {
 	u64 uuid;
 	u32 epoch;
 	u32 marked;
+	u32 lacking;
 	u64 begun;
 	u64 sent;
 	struct drbd_peer_ack ack;
@@ -252,6 +254,7 @@ void drbd_req_state_changed(struct drbd_resource *res);
 void drbd_req_confirm_generation(struct drbd_device *dev);
 
 /* reply.c */
+void drbd_req_mark_lagged(struct drbd_req *req);
 bool drbd_waits_for_other_peer(struct drbd_connection *conn);
 bool drbd_peer_is_essential(struct drbd_connection *conn);
 u64 drbd_net_timeout(struct drbd_connection *conn);

@@ -33,13 +33,31 @@ static void drbd_note_late_failure(struct drbd_req *req, int node)
 {
 	int other;
 
-	if (req->master || !req->uuid || !(req->r.net[node] & DRBD_REQ_NET_OK))
+	if (req->master || !req->uuid)
 		return;
+	if (req->r.net[node] & DRBD_REQ_NET_OK)
+		req->lacking |= drbd_node_mask(node);
 	drbd_request_for_each_peer(&req->r, other) {
 		if (other != node &&
 		    req->r.net[other] & (DRBD_REQ_NET_OK | DRBD_REQ_NET_LOST))
-			req->dev->lagged[node] = req->uuid;
+			return;
 	}
+	/* All have failed it, so there is no better disk to wait for. */
+	req->lacking = 0;
+}
+
+/* Call as late as possible: the other peers may yet fail @req too. */
+void drbd_req_mark_lagged(struct drbd_req *req)
+{
+	unsigned long lacking = req->lacking;
+	struct drbd_device *dev = req->dev;
+	int node;
+
+	for_each_set_bit(node, &lacking, DRBD_NODES) {
+		if (!drbd_uuid_equal(dev->lagged[node], dev->uuids.exposed))
+			dev->lagged[node] = req->uuid;
+	}
+	req->lacking = 0;
 }
 
 static int drbd_req_got_neg_ack(struct drbd_connection *conn, u32 number,

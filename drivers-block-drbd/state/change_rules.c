@@ -940,6 +940,7 @@ static void enforce_quorum(const struct rule_ctx *at)
 	bool restore = at->dev->restore_quorum;
 
 	new->quorum = at->dev->quorum_computed.real;
+	new->redundancy_of = at->dev->quorum_computed.redundancy_of;
 	new->have_quorum = drbd_quorum_enforced(at->s->quorum_on, new->quorum,
 						new->disk, &restore);
 }

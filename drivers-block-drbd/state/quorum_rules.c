@@ -170,6 +170,8 @@ void drbd_quorum_count(const struct drbd_quorum_self *self,
 	int i;
 
 	memset(counts, 0, sizeof(*counts));
+	if (!diskless)
+		counts->redundancy_of = self->redundancy_of;
 	/* A failed attach ends in Detaching, and must not gain quorum. */
 	if (!diskless && self->disk <= DRBD_D_FAILED && !self->had_quorum)
 		counts->votes[DRBD_VOTE_UNKNOWN]++;
@@ -296,9 +298,20 @@ void drbd_quorum_decide(const struct drbd_quorum_options *options,
 
 	result->quorum_at =
 		drbd_quorum_votes_needed(options->quorum, result->voters);
-	result->redundancy_at =
-		drbd_quorum_votes_needed(options->redundancy, result->voters);
-	result->real = quorum_reached(options, result, result->voters);
+	result->redundancy_of = result->voters;
+	/*
+	 * A stale voter that returns takes no copy away. It must not raise a
+	 * relative redundancy beyond the UpToDate disks before its resync.
+	 */
+	if (had_real_quorum && !unknown && counts->redundancy_of &&
+	    !quorum_reached(options, result, result->voters))
+		result->redundancy_of = clamp(counts->redundancy_of,
+					      result->up_to_date,
+					      result->voters);
+	result->redundancy_at = drbd_quorum_votes_needed(options->redundancy,
+							 result->redundancy_of);
+	result->real = result->visible >= result->quorum_at &&
+		       result->up_to_date >= result->redundancy_at;
 	result->outright = quorum_reached(options, result, voters);
 	if (!result->real && counts->quorate_peers) {
 		/*

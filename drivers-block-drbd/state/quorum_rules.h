@@ -49,6 +49,7 @@ struct drbd_quorum_self {
 	bool forced;			/* DRBD_CHG_FORCE_QUORUM */
 	/* mask of nodes which were online at the last cluster-wide change */
 	u64 members;
+	unsigned int redundancy_of;	/* from the result before the change */
 };
 
 /* What is known about another node */
@@ -82,6 +83,7 @@ struct drbd_quorum_counts {
 	unsigned int quorate_peers;
 	/* reachable voters that had quorum without us, and are still joining */
 	unsigned int joining;
+	unsigned int redundancy_of;	/* as before the change; 0 if diskless */
 };
 
 unsigned int drbd_quorum_votes_needed(u32 setting, unsigned int voters);

@@ -90,6 +90,7 @@ struct drbd_dev_vals {
 	bool quorum;			/* quorum as computed */
 
 	/* Auxiliary state, which drbd_state_changed() ignores: */
+	u8 redundancy_of;	/* see &struct drbd_quorum_result */
 	bool want_new_uuid; /* rotate the current UUID before the next write */
 	/*
 	 * was Primary without quorum, so it may have written without a new
@@ -159,6 +160,7 @@ struct drbd_quorum_result {
 	unsigned int voters;	/* number of voting nodes */
 	unsigned int quorum_at;	/* how many of them must be reachable */
 	unsigned int redundancy_at; /* how many of them must be UpToDate */
+	unsigned int redundancy_of; /* the voters that this is derived from */
 	unsigned int visible;	/* how many are reachable */
 	unsigned int up_to_date; /* how many of those are UpToDate */
 	bool real;		/* there is quorum */
