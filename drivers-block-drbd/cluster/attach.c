@@ -738,7 +738,7 @@ static void drbd_attach_modify(struct drbd_resource *res,
 		drbd_states_restore_outdated(&res->st, d, c);
 }
 
-static bool drbd_attach_should_retry(int rv)
+static bool drbd_retry_if_transient(int rv)
 {
 	if (rv != DRBD_SS_IN_TRANSIENT_STATE)
 		return false;
@@ -761,7 +761,7 @@ static enum drbd_rv drbd_attach_negotiate(struct drbd_attach_ctx *a)
 			return DRBD_SS_INTERRUPTED;
 		rv = drbd_change_cluster(res, &own);
 		up(&res->change);
-	} while (drbd_attach_should_retry(rv));
+	} while (drbd_retry_if_transient(rv));
 	if (rv < DRBD_SS_SUCCESS)
 		drbd_change_refused(res, &own, rv, a->cmd);
 	if (rv == DRBD_SS_CW_FAILED_BY_PEER)
@@ -809,7 +809,7 @@ static int drbd_attach_locked(struct drbd_attach_ctx *a)
 	do {
 		rv = drbd_set_disk_state(dev, DRBD_D_ATTACHING,
 					 DRBD_CHG_LOCAL_ONLY, "attach", a->cmd);
-	} while (drbd_attach_should_retry(rv));
+	} while (drbd_retry_if_transient(rv));
 	if (rv < DRBD_SS_SUCCESS)
 		return rv;
 	a->attaching = true;
@@ -1154,7 +1154,7 @@ retry:
 		rv = DRBD_SS_NOTHING_TO_DO;
 	if (rv < DRBD_SS_SUCCESS) {
 		dev->conf.intentional_diskless = intentional;
-		if (drbd_attach_should_retry(rv))
+		if (drbd_retry_if_transient(rv))
 			goto retry;
 		drbd_change_refused(res, &own, rv, cmd);
 		return rv;

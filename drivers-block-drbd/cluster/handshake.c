@@ -637,11 +637,11 @@ static noinline_for_stack bool drbd_peer_lagged(struct drbd_peer_device *pd)
 	struct drbd_req *req;
 
 	guard(spinlock_irq)(&dev->res->st.lock);
-	if (pd->state.disk >= DRBD_D_OUTDATED) {
+	drbd_volume_uuid_env(dev, &env);
+	if (env.disk < DRBD_D_NEGOTIATING && pd->state.disk >= DRBD_D_OUTDATED) {
 		list_for_each_entry(req, &dev->res->writes, writes)
 			drbd_req_mark_lagged(req);
 	}
-	drbd_volume_uuid_env(dev, &env);
 	if (env.role != DRBD_ROLE_PRIMARY)
 		*lagged = 0;
 	if (!*lagged || env.disk >= DRBD_D_NEGOTIATING || !pd->uuids_valid ||
@@ -1077,7 +1077,8 @@ drbd_reconnect_if_needed_for_resume(struct drbd_peer_device *pd,
 	    drbd_req_disk(dev) == DRBD_D_DISKLESS && drbd_req_suspended(dev) &&
 	    !drbd_io_state(dev)->accessible && pd->uuids_valid &&
 	    drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.exposed)) {
-		drbd_info(pd, "has the data that we need; reconnecting\n");
+		drbd_info(pd, "attached a disk with the exposed UUID %016llX; reconnecting\n",
+			  dev->uuids.exposed);
 		drbd_transport_abort(pd->conn->transport);
 	}
 }

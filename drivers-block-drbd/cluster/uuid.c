@@ -329,7 +329,8 @@ drbd_trust_peers_again(struct drbd_peer_device *pd, bool exposed)
 		if (same & drbd_node_mask(n) && env.role == DRBD_ROLE_PRIMARY &&
 		    (pd->state.disk == DRBD_D_CONSISTENT ||
 		     pd->state.disk == DRBD_D_OUTDATED)) {
-			drbd_info(pd, "has the data that we need; reconnecting\n");
+			drbd_info(pd, "has the exposed UUID %016llX, but is not UpToDate; reconnecting\n",
+				  dev->uuids.exposed);
 			drbd_transport_abort(conn->transport);
 		}
 		if ((exposed || same & drbd_node_mask(n)) &&

@@ -707,7 +707,8 @@ static void drbd_log_remove(struct drbd_req *req)
 			drbd_req_kick_waiting(dev);
 	}
 	rcu_read_unlock();
-	drbd_req_mark_lagged(req);
+	if (unlikely(req->lacking))
+		drbd_req_mark_lagged(req);
 	list_del_init(&req->log);
 	list_del_init(&req->writes);
 	if (req->r.state & DRBD_REQ_WRITE && list_empty(&res->writes))

@@ -139,6 +139,44 @@ static void drbd_recv_progress(struct drbd_connection *conn)
 		drbd_ping_set_deadline(conn);
 }
 
+/* Time out the data stream after @factor times ping-timeout; 0 for never. */
+void drbd_set_recv_timeout(struct drbd_connection *conn, unsigned int factor)
+{
+	long ping = msecs_to_jiffies(100 * READ_ONCE(conn->conf.ping_timeo));
+
+	drbd_transport_set_rcvtimeo(conn->transport, DRBD_DATA_STREAM,
+				    factor ? factor * ping :
+					     MAX_SCHEDULE_TIMEOUT);
+}
+
+/*
+ * A Connected peer may be idle for any time, so the receive timeout of the
+ * handshake is switched off when it expires in that state.
+ */
+static int drbd_recv_stream(struct drbd_connection *conn, struct iov_iter *to,
+			    bool wait)
+{
+	int rv;
+
+	for (;;) {
+		rv = drbd_transport_recv(conn->transport, to, wait);
+		if (rv != -EAGAIN || !wait)
+			return rv;
+		if (drbd_conn_cstate(conn) == DRBD_C_CONNECTED) {
+			drbd_set_recv_timeout(conn, 0);
+			continue;
+		}
+		/*
+		 * Only the vote of the peer is missing. That may wait for a
+		 * helper or a disk, and twopc-timeout limits it.
+		 */
+		if (READ_ONCE(conn->hs.complete))
+			continue;
+		drbd_warn(conn, "timed out waiting for a packet\n");
+		return rv;
+	}
+}
+
 /* Consume up to @len bytes of the read-ahead; returns where they are. */
 static const u8 *drbd_read_ahead_take(struct drbd_read_ahead *ra, size_t *len)
 {
@@ -188,7 +226,7 @@ int drbd_recv_all(struct drbd_connection *conn, void *buf, size_t len)
 	do {
 		if (!ra->more)
 			drbd_net_ops->idle(conn);
-		rv = drbd_transport_recv(conn->transport, &to, !ra->more);
+		rv = drbd_recv_stream(conn, &to, !ra->more);
 		if (rv <= 0 && (rv != -EAGAIN || !ra->more))
 			return drbd_recv_error(conn, rv);
 		if (rv > 0)
@@ -210,7 +248,7 @@ int drbd_recv_iter(struct drbd_connection *conn, struct iov_iter *to)
 	if (copy_to_iter(from, taken, to) != taken)
 		return -EFAULT;
 	while (iov_iter_count(to)) {
-		rv = drbd_transport_recv(conn->transport, to, true);
+		rv = drbd_recv_stream(conn, to, true);
 		if (rv <= 0)
 			return drbd_recv_error(conn, rv);
 		drbd_recv_progress(conn);
@@ -239,37 +277,6 @@ int drbd_bad_packet(struct drbd_connection *conn,
 	return -EPROTO;
 }
 
-/* Time out the data stream after @factor times ping-timeout; 0 for never. */
-void drbd_set_recv_timeout(struct drbd_connection *conn, unsigned int factor)
-{
-	long ping = msecs_to_jiffies(100 * READ_ONCE(conn->conf.ping_timeo));
-
-	drbd_transport_set_rcvtimeo(conn->transport, DRBD_DATA_STREAM,
-				    factor ? factor * ping :
-					     MAX_SCHEDULE_TIMEOUT);
-}
-
-/*
- * Wait for the next packet. A Connected peer may be idle for any time, so a
- * receive timeout that was set before it became Connected is switched off.
- * The timeout is also ignored once the peer's handshake packets have arrived:
- * its vote may wait for a helper or a disk, and twopc-timeout limits that.
- */
-static int drbd_recv_magic(struct drbd_connection *conn, void *buf)
-{
-	int rv;
-
-	while ((rv = drbd_recv_all(conn, buf, 1)) == -EAGAIN) {
-		if (drbd_conn_cstate(conn) == DRBD_C_CONNECTED)
-			drbd_set_recv_timeout(conn, 0);
-		else if (!READ_ONCE(conn->hs.complete))
-			break;
-	}
-	if (rv == -EAGAIN)
-		drbd_warn(conn, "timed out waiting for a packet\n");
-	return rv ?: drbd_recv_all(conn, buf + 1, DRBD_WIRE_MAGIC_SIZE - 1);
-}
-
 static int drbd_recv_header(struct drbd_connection *conn,
 			    struct drbd_wire_header *head)
 {
@@ -277,7 +284,7 @@ static int drbd_recv_header(struct drbd_connection *conn,
 	struct drbd_wire_error err;
 	int size, rv;
 
-	rv = drbd_recv_magic(conn, buf);
+	rv = drbd_recv_all(conn, buf, DRBD_WIRE_MAGIC_SIZE);
 	if (rv)
 		return rv;
 	size = drbd_wire_header_size(buf);
