@@ -630,6 +630,42 @@ static void handshake_newer_peer_test(struct kunit *test)
 	}
 }
 
+/* On a tie, no target connects as a source, and no source follows an attach. */
+static void handshake_ring_test(struct kunit *test)
+{
+	static const struct hs_row ring[] = {
+		{ "source", "C=a", "C=a", RETRY, .crash = { 1, 0 } },
+		{ "outdated", "C=a", "C=a", RETRY, .crash = { 1, 0 },
+		  .disk = { OUT, OUT } },
+		{ "target", "C=a", "C=a", GO, .crash = { 0, 1 } },
+		{ "newer", "C=a B=b", "C=b", GO },
+		{ "inconsistent", "C=a", "C=a", GO, .disk = { UTD, INC } },
+		{ "attach, target", "C=a", "C=a", RETRY, .crash = { 0, 1 },
+		  .attach = true },
+		{ "attach, source", "C=a", "C=a", GO, .crash = { 1, 0 },
+		  .attach = true },
+		{ "attach, Primary", "C=a", "C=a", GO, .crash = { 0, 1 },
+		  .attach = true, .role = { SEC, PRI } },
+	};
+	const struct hs_row *row;
+
+	for (row = ring; row < ring + ARRAY_SIZE(ring); row++) {
+		struct drbd_handshake *h = make_handshake(test, row);
+		struct drbd_handshake_result r;
+
+		h->c.connecting = !row->attach;
+		h->is_source = row->attach;
+		h->is_target = !row->attach;
+		drbd_uuid_handshake(h, &r);
+		KUNIT_EXPECT_EQ_MSG(test, r.outcome, row->outcome, "%s",
+				    row->name);
+		/* A resync in the other direction is no obstacle. */
+		swap(h->is_source, h->is_target);
+		drbd_uuid_handshake(h, &r);
+		KUNIT_EXPECT_EQ_MSG(test, r.outcome, GO, "%s", row->name);
+	}
+}
+
 static void handshake_repl_test(struct kunit *test)
 {
 	const enum drbd_strategy sf = DRBD_SOURCE_IF_BOTH_FAILED, tf = DRBD_TARGET_IF_BOTH_FAILED;
@@ -1338,6 +1374,7 @@ static struct kunit_case handshake_cases[] = {
 	KUNIT_CASE(handshake_invalidated_unused_test),
 	KUNIT_CASE(handshake_last_disk_test),
 	KUNIT_CASE(handshake_newer_peer_test),
+	KUNIT_CASE(handshake_ring_test),
 	KUNIT_CASE(handshake_repl_test),
 	KUNIT_CASE(handshake_preference_test),
 	KUNIT_CASE(handshake_bitmap_test),
