@@ -128,6 +128,9 @@ static void drbd_state_refresh_inputs(struct drbd_states *st)
 	unsigned int c, d, i;
 
 	s->quorum_on = res->opts.quorum != DRBD_QUORUM_OFF;
+	s->quorum_alone = drbd_quorum_votes_needed(res->opts.quorum, 1) == 1 &&
+		drbd_quorum_votes_needed(res->opts.quorum_min_redundancy,
+					 1) < 2;
 	s->suspend_on_no_quorum = res->opts.on_no_quorum ==
 				  DRBD_NO_DATA_SUSPEND_IO;
 	s->suspend_on_no_data = res->opts.on_no_data == DRBD_NO_DATA_SUSPEND_IO;

@@ -1059,6 +1059,37 @@ static bool drbd_outdated_by_primary(const struct drbd_peer_device *pd)
 }
 
 /*
+ * On a diskless Secondary: is the peer's disk older than an UpToDate one? The
+ * two may not reach each other. If there is a Primary, that one outdates it.
+ */
+static noinline_for_stack bool drbd_peer_superseded(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_uuid_env env;
+
+	drbd_volume_uuid_env(dev, &env);
+	return env.role == DRBD_ROLE_SECONDARY && pd->uuids_valid &&
+	       !drbd_state_peer_is_primary(&dev->res->st.s) &&
+	       drbd_uuid_data_accessible(&env) &&
+	       !drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.exposed) &&
+	       drbd_diskless_newer_peers(&dev->uuids, &env, pd->conn->node_id);
+}
+
+/*
+ * Does @state bring the verdict of drbd_peer_superseded()? That of a handshake
+ * is left to drbd_outdated_by_peer().
+ */
+static bool drbd_reported_superseded(const struct drbd_peer_device *pd,
+				     const struct drbd_wire_state *state)
+{
+	return state->role == DRBD_ROLE_SECONDARY && pd->uuids_valid &&
+	       state->disk == DRBD_D_DISKLESS &&
+	       state->pdsk == DRBD_D_OUTDATED &&
+	       pd->state.pdsk != DRBD_D_OUTDATED &&
+	       pd->state.pdsk != DRBD_D_UNKNOWN;
+}
+
+/*
  * The peer's disk state went @from one @to another. If a suspended Primary
  * waits for an Outdated or Consistent disk, only a handshake can raise that.
  */
@@ -1097,7 +1128,7 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 	enum drbd_rv rv;
 	int c, d, err;
 	s8 neg = DRBD_NEG_PENDING;
-	bool stale, missed;
+	bool stale, missed, superseded;
 
 	spin_lock_irq(&st->lock);
 	sp = drbd_pd_state(pd);
@@ -1112,6 +1143,9 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 	if ((own < DRBD_D_NEGOTIATING && pd->quorate != state->quorum) ||
 	    (last < DRBD_R_ESTABLISHED && !drbd_req_state(pd->dev)->old.quorum))
 		flags = DRBD_CHG_HARD | DRBD_CHG_FORCE_RECALC;
+	superseded = drbd_reported_superseded(pd, state);
+	if (superseded)
+		pd->dev->seen_by_peer = pd->uuids.current_uuid;
 	pd->state = *state;
 	pd->quorate = state->quorum;
 	pd->last_conn = state->conn;
@@ -1123,6 +1157,8 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 	drbd_req_kick_waiting(pd->dev);
 	missed = drbd_uuid_comparison_missed(pd, before);
 	spin_unlock_irq(&st->lock);
+	if (superseded)
+		drbd_outdate_if_behind(pd->dev);
 	if (missed)
 		drbd_outdate_older_disk(pd);
 	if (missed || drbd_resync_both_are_source(before, state->conn)) {
@@ -1199,6 +1235,8 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 		st->s.dev[d].old.disk == DRBD_D_DISKLESS && sp->lags &&
 		sp->old.disk == DRBD_D_DISKLESS &&
 		sp->new.disk == DRBD_D_CONSISTENT;
+	stale |= own == DRBD_D_DISKLESS && last_disk < DRBD_D_INCONSISTENT &&
+		 state->disk > DRBD_D_OUTDATED && drbd_peer_superseded(pd);
 	if (stale)
 		sp->new.disk = DRBD_D_OUTDATED;
 	sp->new.resync_susp_peer = state->aftr_isp || state->user_isp;

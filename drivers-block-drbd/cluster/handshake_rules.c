@@ -510,11 +510,14 @@ static bool primary_would_switch_data(const struct drbd_handshake *h,
 /*
  * The peer has diverged from connected peers that are ahead of this disk.
  * Resync from those first, so that the next handshake finds the split brain.
+ * Our own attaching disk is compared with all of them at once.
  */
 static bool would_follow_fork(const struct drbd_handshake *h,
 			      const struct drbd_handshake_result *r)
 {
-	return h->peer_forks && h->c.connecting &&
+	bool peer_attaches = h->attach && h->own_disk != DRBD_D_NEGOTIATING;
+
+	return h->peer_forks && (h->c.connecting || peer_attaches) &&
 	       (drbd_strategy_is_target(r->d.strategy) ||
 		r->d.strategy == DRBD_NO_SYNC) &&
 	       !(r->notices & DRBD_HS_INITIAL_SPLIT_BRAIN) &&

@@ -730,12 +730,12 @@ void drbd_out_of_sync_tell(struct drbd_device *dev, int node, u64 sector,
 	if (!pd)
 		return;
 	oos = mempool_alloc(&oos_pool, GFP_ATOMIC);
-	if (!oos)
+	if (!oos) {
 		drbd_warn_ratelimited(pd, "no memory for P_OUT_OF_SYNC; reconnecting\n");
-	if (oos)
-		drbd_out_of_sync_queue(oos, pd, sector, bytes);
-	else
 		drbd_transport_abort(pd->conn->transport);
+		return;
+	}
+	drbd_out_of_sync_queue(oos, pd, sector, bytes);
 }
 
 /* Is the attached disk still the one that this write belongs to? */

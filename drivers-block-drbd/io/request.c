@@ -442,6 +442,10 @@ static void drbd_req_use_generation(struct drbd_req *req)
 	u64 acked = drbd_req_acked_peers(req);
 
 	drbd_new_uuid_used(req->dev, req->uuid, acked);
+	/* Do not hide the loss of our own writes by giving up their UUID. */
+	if (drbd_uuid_equal(exposed->newest, req->dev->uuids.exposed) &&
+	    drbd_epoch_reached(req->epoch, exposed->epoch))
+		req->dev->uuids.last_exposed = 0;
 	if (exposed->unconfirmed && acked)
 		drbd_exposed_use_earlier(exposed, req->uuid);
 	if (!(req->r.state & DRBD_REQ_LOCAL_OK) && !acked)

@@ -193,7 +193,6 @@ u64 drbd_diskless_rotate_uuid(struct drbd_uuids *ids, struct drbd_uuid_env *env,
 		exposed->unacked = false;
 	}
 	drbd_uuid_set_exposed(ids, uuid, env->role);
-	ids->last_exposed = 0;
 	exposed->unused = ids->exposed;
 	exposed->newest = ids->exposed;
 	exposed->absent = 0;
@@ -432,9 +431,9 @@ bool drbd_diskless_must_revert_uuid(const struct drbd_uuids *ids,
 }
 
 /*
- * A UUID that this node got from a peer can end up on no disk: the only disk
- * with it is replaced, or a second diskless Primary fails to deliver it. This
- * node would then refuse all disks for good.
+ * The exposed UUID can end up on no disk: the only disk with it is replaced, or
+ * a diskless Primary fails to deliver it. This node would then refuse all disks
+ * for good.
  *
  * May a Secondary expose the UUID of node @from instead? Only if all disks have
  * continued from the previous exposed UUID without this one, and @from has the

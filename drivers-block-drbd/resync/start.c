@@ -346,6 +346,7 @@ static void drbd_bitmap_received(struct drbd_peer_device *pd)
 	if (repl == DRBD_R_WF_BITMAP_T) {
 		r->todo |= DRBD_RESYNC_REPLY_BITMAP;
 		r->start_target = true;
+		r->rx_time = jiffies;
 		r->rx_done = true;
 		drbd_ov_bitmap_received(pd);
 	} else if (repl == DRBD_R_WF_BITMAP_S) {
@@ -861,6 +862,36 @@ static bool drbd_resync_start_must_wait(struct drbd_peer_device *pd)
 		 (r->requests || pd->in.unacked)));
 }
 
+/*
+ * A resync that starts before we are connected to the source's Primary cannot
+ * make the disk UpToDate, and another source may then repeat all of it. So give
+ * that connection one connect-int to come up. Only an Inconsistent disk waits:
+ * a better one would hold up writes in drbd_resync_early_write().
+ */
+static bool drbd_target_awaits_primary(struct drbd_peer_device *pd)
+{
+	const struct drbd_state_vector *s = &pd->dev->res->st.s;
+	unsigned int c;
+
+	if (drbd_pd_repl(pd) != DRBD_R_WF_BITMAP_T ||
+	    drbd_req_disk(pd->dev) != DRBD_D_INCONSISTENT ||
+	    drbd_other_target(pd) ||
+	    pd->uuids.flags & DRBD_UUID_FLAG_STABLE)
+		return false;
+	for (c = 0; c < s->nconn; c++) {
+		int node = s->conn[c].node_id;
+		struct drbd_peer_device *peer = drbd_device_peer(pd->dev, node);
+
+		if (peer && pd->uuids.node_mask & drbd_node_mask(node) &&
+		    s->conn[c].old.cstate != DRBD_C_STANDALONE &&
+		    s->conn[c].old.cstate != DRBD_C_CONNECTED &&
+		    time_before(jiffies, pd->resync.rx_time +
+					 peer->conn->conf.connect_int * HZ))
+			return true;
+	}
+	return false;
+}
+
 /* A disabled helper must not make the start depend on a new worker thread. */
 static void drbd_resync_queue_helper(struct drbd_peer_device *pd)
 {
@@ -905,7 +936,7 @@ static bool drbd_resync_start_due(struct drbd_peer_device *pd)
 		r->todo |= DRBD_RESYNC_START;
 		return false;
 	}
-	if (drbd_resync_start_must_wait(pd))
+	if (drbd_resync_start_must_wait(pd) || drbd_target_awaits_primary(pd))
 		drbd_resync_kick(pd, POSTPONE_MS);
 	else if (!r->helper_done)
 		drbd_resync_queue_helper(pd);

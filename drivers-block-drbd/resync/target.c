@@ -569,6 +569,8 @@ int drbd_rs_got_data(struct drbd_connection *conn,
 			  d->block_id);
 	if (drbd_rs_awaits_reply(rs)) {
 		pd->received += bytes >> SECTOR_SHIFT;
+		if (pd->resync.scan.discard_granularity)
+			pd->resync.thin_bytes += bytes;
 		if (drbd_req_disk(dev) >= DRBD_D_INCONSISTENT) {
 			rs->unwritten = DIV_ROUND_UP(bytes, PAGE_SIZE);
 			pd->resync.unwritten += rs->unwritten;
@@ -866,12 +868,32 @@ static void drbd_resync_request_blocks(struct drbd_peer_device *pd, u32 blocks,
 	spin_unlock_irq(&pd->dev->res->st.lock);
 }
 
+/*
+ * A thin resync requests at least one granule per tick, whatever the budget.
+ * That is free for zeroes, but data must keep to the configured rate. Returns
+ * whether it is more than a second ahead, @elapsed ns after the last call.
+ */
+static bool drbd_thin_rate_exceeded(struct drbd_peer_device *pd, u64 elapsed)
+{
+	struct drbd_resync *r = &pd->resync;
+	u64 rate, allowed;
+
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	rate = r->plan.nr ? pd->conf.c_max_rate : pd->conf.resync_rate;
+	rate *= SZ_1K;
+	allowed = div_u64(rate * min_t(u64, elapsed, NSEC_PER_SEC),
+			  NSEC_PER_SEC);
+	r->thin_bytes -= rate ? min(allowed, r->thin_bytes) : r->thin_bytes;
+	return r->thin_bytes > rate;
+}
+
 /* The caller holds a disk reference. */
 static void drbd_resync_make_requests(struct drbd_peer_device *pd)
 {
 	struct drbd_resync *r = &pd->resync;
 	struct drbd_transport_stats stats;
 	bool wait, ahead, refused, skip, drain, unsuccessful;
+	u64 last_tick = r->tick;
 	unsigned long due;
 	u32 blocks;
 	u64 next;
@@ -928,10 +950,9 @@ static void drbd_resync_make_requests(struct drbd_peer_device *pd)
 		return;
 	WRITE_ONCE(r->unsuccessful, false);
 	blocks = drbd_resync_controller_step(pd);
-	/*
-	 * As in DRBD 9.3, a thin resync requests at least one granule per tick,
-	 * even if that exceeds c-max-rate or the limit on requests in flight.
-	 */
+	if (r->scan.discard_granularity &&
+	    drbd_thin_rate_exceeded(pd, r->tick - last_tick))
+		return;
 	if (r->scan.discard_granularity && (refused || !blocks))
 		blocks = 1;
 	if (blocks)

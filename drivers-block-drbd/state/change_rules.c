@@ -662,7 +662,7 @@ static void keep_disk_fenced(const struct rule_ctx *at)
 	if (at->dev->outdated &&
 	    (at->conn->old.was_primary || (at->conn->unmet && at->s->nconn > 1)) &&
 	    at->conn->new.cstate < DRBD_C_CONNECTED &&
-	    at->conn->fencing == DRBD_FENCING_RESOURCE_AND_STONITH &&
+	    drbd_state_relies_on_fencing(at->s, at->c) &&
 	    at->s->new.role == DRBD_ROLE_SECONDARY &&
 	    !drbd_state_peer_is_primary(at->s) &&
 	    at->dev->old.disk <= DRBD_D_OUTDATED &&

@@ -347,6 +347,7 @@ struct drbd_resync {
 	/* sectors requested (target) or sent (source), and not yet answered */
 	u32 in_flight;
 	u32 answered;		/* sectors answered since the last tick */
+	u64 thin_bytes;		/* thin: data received ahead of the rate */
 	u64 tick;		/* time of the last tick, in nanoseconds */
 	u32 refill_level;	/* see &struct drbd_resync_budget */
 	u64 refill_time;	/* the rate allows no refill before, in ns */
@@ -400,6 +401,7 @@ struct drbd_resync {
 	bool rx_open; /* part of the peer's bitmap has been received */
 	/* all of it has been received, the resync has not started */
 	bool rx_done;
+	unsigned long rx_time;	/* target: when that was, in jiffies */
 	bool exchanged;		/* we became the source from WFBitMapS */
 	struct drbd_online_verify verify;
 	/* bits set on entering WFBitMapT, if all are from an online verify */

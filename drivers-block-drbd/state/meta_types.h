@@ -238,7 +238,7 @@ struct drbd_uuids {
 	u64 current_uuid;	/* identifies the data on the local disk */
 	/* identifies the data last exposed to applications; not persistent */
 	u64 exposed;
-	/* the previous @exposed, or 0 if we rotated it without a disk */
+	/* the previous @exposed, or 0 if we rotated it diskless and wrote */
 	u64 last_exposed;
 	/* the last UUID from a connected Primary; @exposed may lag behind it */
 	u64 announced;

@@ -291,6 +291,15 @@ bool drbd_state_peer_is_primary(const struct drbd_state_vector *s)
 	return false;
 }
 
+/* Can fencing let the peer @c resume I/O alone, be it by restoring quorum? */
+bool drbd_state_relies_on_fencing(const struct drbd_state_vector *s,
+				  unsigned int c)
+{
+	if (s->conn[c].fencing == DRBD_FENCING_RESOURCE_ONLY)
+		return s->quorum_alone;
+	return s->conn[c].fencing == DRBD_FENCING_RESOURCE_AND_STONITH;
+}
+
 /*
  * Is a lost Primary reconnecting as a Secondary, with no other one still away?
  * Its fence-peer helper may have outdated our disks. keep_disk_fenced() need no
@@ -320,7 +329,7 @@ bool drbd_state_fencer_returns(const struct drbd_state_vector *s)
 		all &= conn->new.cstate == DRBD_C_CONNECTED &&
 		       conn->new.peer_role == DRBD_ROLE_SECONDARY;
 		if (!conn->old.was_primary ||
-		    conn->fencing != DRBD_FENCING_RESOURCE_AND_STONITH)
+		    !drbd_state_relies_on_fencing(s, c))
 			continue;
 		if (conn->old.cstate != DRBD_C_CONNECTING ||
 		    conn->new.peer_role != DRBD_ROLE_SECONDARY)

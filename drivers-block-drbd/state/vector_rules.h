@@ -274,6 +274,7 @@ struct drbd_state_vector {
 	struct drbd_res_vals old;	/* committed state */
 	struct drbd_res_vals new;	/* proposed state */
 	bool quorum_on;			/* quorum is configured */
+	bool quorum_alone;		/* the last voter can have it */
 	/* suspend rather than fail I/O without quorum */
 	bool suspend_on_no_quorum;
 	/* suspend rather than fail I/O without UpToDate data */
@@ -339,6 +340,8 @@ bool drbd_state_all_quorate(const struct drbd_state_vector *s,
 bool drbd_state_escapes_fencing(const struct drbd_state_vector *s,
 				unsigned int d);
 bool drbd_state_peer_is_primary(const struct drbd_state_vector *s);
+bool drbd_state_relies_on_fencing(const struct drbd_state_vector *s,
+				  unsigned int c);
 bool drbd_state_fencer_returns(const struct drbd_state_vector *s);
 bool drbd_state_hold_active(const struct drbd_state_vector *s);
 bool drbd_state_resync_susp_dep(const struct drbd_state_vector *s,
