@@ -71,7 +71,7 @@ static void drbd_open_check_state(struct drbd_device *dev,
 		open->read.may_improve |= drbd_conn_may_connect(sc->old.cstate);
 	}
 	spin_unlock_irq(&res->st.lock);
-	if (drbd_lost_peer_writes_pending(res)) {
+	if (drbd_lost_peer_writes_pending(res) || drbd_disk_overtaken(dev)) {
 		open->read.up_to_date = false;
 		open->read.may_improve = true;
 	}

@@ -316,6 +316,7 @@ void drbd_uuids_reevaluate_state(struct drbd_peer_device *pd, bool exposed);
 bool drbd_uuid_comparison_missed(struct drbd_peer_device *pd,
 				 enum drbd_repl repl);
 void drbd_outdate_older_disk(struct drbd_peer_device *pd);
+bool drbd_disk_overtaken(struct drbd_device *dev);
 void drbd_outdate_if_behind(struct drbd_device *dev);
 int drbd_got_uuids(struct drbd_peer_device *pd,
 		   const struct drbd_peer_uuids *uuids);

@@ -387,7 +387,8 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 	todo = (struct drbd_handshake_result) { .d = r.d, .bitmap = r.bitmap };
 	if (!r.take_disk)
 		drbd_bm_apply_handshake(pd, &todo);
-	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	/* A reader has no veto: the source starts without asking us. */
+	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY | DRBD_CHG_IGN_OPENERS);
 	chg.cause = "compare-uuids";
 	d = drbd_states_dev(st, dev->volume);
 	sp = drbd_pd_state(pd);

@@ -24,6 +24,31 @@
 #include "handshake_rules.h"
 
 /*
+ * Has a peer followed a Primary that we do not reach to a later generation? Our
+ * disk is then about to become Outdated, and must not serve a new reader.
+ */
+bool drbd_disk_overtaken(struct drbd_device *dev)
+{
+	const struct drbd_state_vector *s = &dev->res->st.s;
+	struct drbd_peer_device *pd;
+	unsigned int c;
+
+	guard(spinlock_irq)(&dev->res->st.lock);
+	if (s->old.role == DRBD_ROLE_PRIMARY || drbd_state_peer_is_primary(s) ||
+	    drbd_req_disk(dev) != DRBD_D_UP_TO_DATE)
+		return false;
+	for (c = 0; c < s->nconn; c++) {
+		pd = drbd_device_peer(dev, s->conn[c].node_id);
+		if (pd && s->conn[c].old.cstate == DRBD_C_CONNECTED &&
+		    pd->uuids_valid && pd->state.disk >= DRBD_D_CONSISTENT &&
+		    drbd_peer_has_uuid(&pd->uuids, dev->uuids.current_uuid) &&
+		    drbd_uuid_is_behind(&dev->uuids, pd->uuids.current_uuid))
+			return true;
+	}
+	return false;
+}
+
+/*
  * Outdate the disk if it lacks &drbd_device.seen_by_peer. Called again at the
  * end of a two-phase commit, as the UUID may have overtaken the COMMIT that
  * demotes a Primary.

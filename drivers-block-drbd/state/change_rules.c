@@ -659,6 +659,9 @@ static void outdate_instead_of_consistent(const struct rule_ctx *at)
  */
 static void keep_disk_fenced(const struct rule_ctx *at)
 {
+	/* Fencing does not restore the quorum of a diskless node. */
+	if (at->conn->fencing == DRBD_FENCING_RESOURCE_ONLY && !at->pd->bitmap)
+		return;
 	if (at->dev->outdated &&
 	    (at->conn->old.was_primary || (at->conn->unmet && at->s->nconn > 1)) &&
 	    at->conn->new.cstate < DRBD_C_CONNECTED &&

@@ -247,7 +247,7 @@ static enum drbd_rv check_data_access(const struct check_ctx *at)
 	    (at->s->old.role != DRBD_ROLE_PRIMARY || before))
 		return DRBD_SS_NO_UP_TO_DATE_DISK;
 	if (at->dev->open && !at->dev->writable && before &&
-	    !at->s->new.fail_io)
+	    !at->s->new.fail_io && !(at->flags & DRBD_CHG_IGN_OPENERS))
 		return DRBD_SS_NO_UP_TO_DATE_DISK;
 	return DRBD_SS_SUCCESS;
 }
