@@ -724,6 +724,21 @@ static int drbd_attach_setup_disk(struct drbd_attach_ctx *a)
 	return DRBD_NO_ERROR;
 }
 
+/*
+ * Without its disk, this node may have voted for a generation that only absent
+ * nodes have. The old disk must not make up a quorum with others that lack it.
+ */
+static noinline_for_stack bool drbd_attach_left_behind(struct drbd_device *dev)
+{
+	struct drbd_uuid_env env;
+
+	drbd_volume_uuid_env(dev, &env);
+	drbd_add_last_peer_uuids(dev, &env);
+	return dev->res->st.s.quorum_on && env.role == DRBD_ROLE_SECONDARY &&
+	       drbd_uuid_left_behind(&env, dev->res->node_id,
+				     dev->uuids.current_uuid);
+}
+
 static void drbd_attach_modify(struct drbd_resource *res,
 			       struct drbd_local_change *own, bool apply)
 {
@@ -733,9 +748,14 @@ static void drbd_attach_modify(struct drbd_resource *res,
 
 	if (d < 0)
 		return;
+	if (drbd_attach_left_behind(dev))
+		res->st.s.dev[d].outdate_missed = true;
 	res->st.s.dev[d].new.disk = DRBD_D_NEGOTIATING;
 	for (c = 0; c < res->st.s.nconn; c++)
 		drbd_states_restore_outdated(&res->st, d, c);
+	/* Only a Primary with access to data reports weak nodes. */
+	dev->unserved = res->cluster.tp.state == DRBD_TWOPC_APPLYING &&
+			!res->cluster.tp.reply.weak_nodes;
 }
 
 static bool drbd_retry_if_transient(int rv)

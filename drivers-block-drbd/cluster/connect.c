@@ -137,8 +137,6 @@ void drbd_collect_revert_limits(struct drbd_peer_device *pd,
 	int node;
 
 	lockdep_assert_held(&pd->dev->res->st.lock);
-	if (!h->c.connecting)
-		return;
 	if (pd->notified & DRBD_HS_MAYBE_UNUSED)
 		waited = jiffies - pd->unused_since;
 	h->revert_overdue = waited >= REVERT_TIMEOUT;

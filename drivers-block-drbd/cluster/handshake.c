@@ -997,7 +997,7 @@ drbd_repl_from_peer_state(struct drbd_peer_device *pd, enum drbd_disk disk,
 	if (r.outcome != DRBD_OUTCOME_CONNECT) {
 		*neg = DRBD_NEG_NO_RESULT;
 		/* Unless only an attach fails, let a new handshake decide. */
-		if (!attach && disk != DRBD_D_NEGOTIATING)
+		if (r.reconnect || (!attach && disk != DRBD_D_NEGOTIATING))
 			drbd_reconnect(pd->conn, "cannot agree on a resync");
 		else if (r.notices & DRBD_HS_MAYBE_UNUSED)
 			pd->consider_resync = true; /* the attach may go on */

@@ -467,8 +467,10 @@ static bool would_vote_for_stale_peer(const struct drbd_handshake *h,
 			strategy == DRBD_NO_SYNC);
 	/* We have voted without a disk, and attached the old one since. */
 	bool stale = h->disk > DRBD_D_OUTDATED && h->left_behind;
-	/* A peer that attaches has our vote already, until we reconnect. */
-	bool decisive = h->attach ? h->own_disk != DRBD_D_NEGOTIATING && h->stable :
+	bool primary_attaches = h->role == DRBD_ROLE_PRIMARY &&
+				h->own_disk == DRBD_D_NEGOTIATING;
+	/* In an attach, the peer has our vote already, until we reconnect. */
+	bool decisive = h->attach ? h->stable && !primary_attaches :
 		h->c.connecting && !h->sb.quorate && !h->sb.peer_quorate;
 
 	return h->peer_left_behind && h->sb.quorum && decisive &&
@@ -593,6 +595,28 @@ static bool third_disk_on_both_sides(const struct drbd_uuid_compare_input *c)
 }
 
 /*
+ * In an attach, may the other disk have to revert its generation? It has not
+ * left the attaching one behind. Both nodes come to the same result.
+ */
+static bool attached_disk_may_revert(const struct drbd_handshake *h,
+				     enum drbd_strategy strategy)
+{
+	const struct drbd_uuid_compare_input *c = &h->c;
+
+	if (h->own_disk == DRBD_D_NEGOTIATING)
+		return !c->view->bitmap[c->ids->self] &&
+		       h->disk > DRBD_D_INCONSISTENT &&
+		       (is_split_brain(strategy) ||
+			(drbd_strategy_is_target(strategy) &&
+			 h->peer_disk == DRBD_D_INCONSISTENT));
+	return !c->ids->slots[c->peer].uuid &&
+	       h->peer_disk > DRBD_D_INCONSISTENT &&
+	       (is_split_brain(strategy) ||
+		(drbd_strategy_is_source(strategy) &&
+		 h->disk == DRBD_D_INCONSISTENT));
+}
+
+/*
  * A Primary stores a new UUID before it sends it. If it fails in between and
  * the others take over, it seems to have newer data, or a split brain. But a
  * write only completes once every peer without a bitmap UUID has received it,
@@ -650,7 +674,15 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 					   DRBD_UUID_FLAG_SYNC_TARGET) ||
 	    drbd_uuid_equal(c->self, c->view->current_uuid))
 		return;
-	if ((split || (source && (used || crashed))) && !quorate && !own->uuid) {
+	/* Only a connect can wait, or revert a disk that is attached. */
+	if (h->attach && h->stable && h->role == DRBD_ROLE_SECONDARY &&
+	    h->peer_role == DRBD_ROLE_SECONDARY &&
+	    c->view->flags & DRBD_UUID_FLAG_STABLE &&
+	    (attached_disk_may_revert(h, r->d.strategy) ||
+	     (source && h->defer_resync))) {
+		r->reconnect = true;
+	} else if ((split || (source && (used || crashed))) && !quorate &&
+		   !own->uuid) {
 		/* Ours is unused if the peer has yet to confirm it. */
 		if (own->confirmed && drbd_peer_has_uuid(c->view, own->confirmed))
 			r->d.fix = DRBD_FIX_REVERT_SELF;
@@ -706,6 +738,7 @@ static void handshake_decide(const struct drbd_handshake *h,
 		r->d.strategy = DRBD_RETRY_CONNECT;
 	if (would_vote_for_stale_peer(h, r->d.strategy)) {
 		r->notices |= DRBD_HS_STALE_PEER;
+		r->reconnect = h->attach && h->role == DRBD_ROLE_SECONDARY;
 		r->d.strategy = DRBD_RETRY_CONNECT;
 	}
 	r->outdate = must_outdate_first(h, r->d.strategy);

@@ -443,7 +443,7 @@ static void drbd_req_use_generation(struct drbd_req *req)
 
 	drbd_new_uuid_used(req->dev, req->uuid, acked);
 	/* Do not hide the loss of our own writes by giving up their UUID. */
-	if (drbd_uuid_equal(exposed->newest, req->dev->uuids.exposed) &&
+	if (drbd_uuid_equal(exposed->created, req->dev->uuids.exposed) &&
 	    drbd_epoch_reached(req->epoch, exposed->epoch))
 		req->dev->uuids.last_exposed = 0;
 	if (exposed->unconfirmed && acked)

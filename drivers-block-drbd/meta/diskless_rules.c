@@ -194,6 +194,7 @@ u64 drbd_diskless_rotate_uuid(struct drbd_uuids *ids, struct drbd_uuid_env *env,
 	}
 	drbd_uuid_set_exposed(ids, uuid, env->role);
 	exposed->unused = ids->exposed;
+	exposed->created = ids->exposed;
 	exposed->newest = ids->exposed;
 	exposed->absent = 0;
 	for (n = 0; n < DRBD_NODES; n++) {

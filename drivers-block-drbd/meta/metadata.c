@@ -279,7 +279,7 @@ void drbd_device_state_changed(struct drbd_device *dev)
 	for (c = 0; d >= 0 && c < s->nconn; c++) {
 		if (s->conn[c].old.peer_role == DRBD_ROLE_PRIMARY ||
 		    (drbd_state_pd(s, d, c)->old.repl != DRBD_R_OFF &&
-		     drbd_state_pd(s, d, c)->old.disk != DRBD_D_DISKLESS))
+		     drbd_state_pd(s, d, c)->old.disk > DRBD_D_NEGOTIATING))
 			dev->uuids.invalidated = false;
 		if (drbd_state_pd(s, d, c)->old.repl != DRBD_R_OFF)
 			dev->doubted &= ~drbd_node_mask(s->conn[c].node_id);

@@ -511,16 +511,22 @@ bool drbd_owes_crash_resync(struct drbd_peer_device *pd, bool connecting)
 		drbd_oos_from_writes(dev, node));
 }
 
-/* We have all completed writes of a lost Primary; the peer may not. */
+/*
+ * We have all completed writes of a lost Primary; the peer may not. That still
+ * holds if the Primary is back, but has no data until our disk is attached.
+ */
 bool drbd_mirror_outranks(struct drbd_peer_device *pd)
 {
 	struct drbd_device *dev = pd->dev;
 	struct drbd_states *st = &dev->res->st;
-	u32 md = st->s.dev[drbd_states_dev(st, dev->volume)].md_flags;
+	int d = drbd_states_dev(st, dev->volume);
+	u32 md = st->s.dev[d].md_flags;
+	bool awaited = st->s.dev[d].old.disk == DRBD_D_NEGOTIATING &&
+		       dev->unserved && pd->state.role != DRBD_ROLE_PRIMARY;
 
 	return md & DRBD_MDF_SYNC_MIRROR && md & DRBD_MDF_WAS_UP_TO_DATE &&
 	       drbd_crash_outranks_disks(pd->conn) &&
-	       drbd_device_is_stable(dev) &&
+	       (awaited || drbd_device_is_stable(dev)) &&
 	       drbd_oos_from_writes(dev, pd->conn->node_id);
 }
 
@@ -565,7 +571,7 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 	/* We attach, and a Primary already relies on the data of this peer. */
 	bool in_use = sd->old.disk == DRBD_D_NEGOTIATING &&
 		      pd->state.disk == DRBD_D_UP_TO_DATE &&
-		      (st->s.weak || !drbd_device_is_stable(dev));
+		      (st->s.weak || (!mirror && !drbd_device_is_stable(dev)));
 	/*
 	 * With protocols A and B, CRASHED_PRIMARY makes us the source whatever
 	 * the disk states are. So a disk that was not UpToDate, or that comes

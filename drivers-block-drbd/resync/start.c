@@ -866,7 +866,8 @@ static bool drbd_resync_start_must_wait(struct drbd_peer_device *pd)
  * A resync that starts before we are connected to the source's Primary cannot
  * make the disk UpToDate, and another source may then repeat all of it. So give
  * that connection one connect-int to come up. Only an Inconsistent disk waits:
- * a better one would hold up writes in drbd_resync_early_write().
+ * a better one would hold up writes in drbd_resync_early_write(). Nor does a
+ * Primary wait, as WFBitMapT blocks its own I/O.
  */
 static bool drbd_target_awaits_primary(struct drbd_peer_device *pd)
 {
@@ -875,7 +876,7 @@ static bool drbd_target_awaits_primary(struct drbd_peer_device *pd)
 
 	if (drbd_pd_repl(pd) != DRBD_R_WF_BITMAP_T ||
 	    drbd_req_disk(pd->dev) != DRBD_D_INCONSISTENT ||
-	    drbd_other_target(pd) ||
+	    s->old.role == DRBD_ROLE_PRIMARY || drbd_other_target(pd) ||
 	    pd->uuids.flags & DRBD_UUID_FLAG_STABLE)
 		return false;
 	for (c = 0; c < s->nconn; c++) {

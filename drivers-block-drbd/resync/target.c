@@ -881,6 +881,10 @@ static bool drbd_thin_rate_exceeded(struct drbd_peer_device *pd, u64 elapsed)
 	guard(spinlock_irq)(&pd->dev->res->st.lock);
 	rate = r->plan.nr ? pd->conf.c_max_rate : pd->conf.resync_rate;
 	rate *= SZ_1K;
+	/* What a higher rate has allowed could take minutes to make up for. */
+	if (rate != r->thin_rate)
+		r->thin_bytes = 0;
+	r->thin_rate = rate;
 	allowed = div_u64(rate * min_t(u64, elapsed, NSEC_PER_SEC),
 			  NSEC_PER_SEC);
 	r->thin_bytes -= rate ? min(allowed, r->thin_bytes) : r->thin_bytes;

@@ -434,6 +434,7 @@ struct drbd_handshake_result {
 	struct drbd_uuid_decision d;
 	enum drbd_outcome outcome;
 	unsigned int notices;	/* DRBD_HS_* */
+	bool reconnect;		/* in an attach: only a connect can decide */
 	/* replication state, valid for DRBD_OUTCOME_CONNECT */
 	enum drbd_repl repl;
 	/*

@@ -348,6 +348,7 @@ struct drbd_resync {
 	u32 in_flight;
 	u32 answered;		/* sectors answered since the last tick */
 	u64 thin_bytes;		/* thin: data received ahead of the rate */
+	u64 thin_rate;		/* that rate, in bytes per second */
 	u64 tick;		/* time of the last tick, in nanoseconds */
 	u32 refill_level;	/* see &struct drbd_resync_budget */
 	u64 refill_time;	/* the rate allows no refill before, in ns */

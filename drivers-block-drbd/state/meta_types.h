@@ -125,7 +125,8 @@ struct drbd_exposed_uuid {
 	u64 last_used;
 	/* the generations between @last_used and @unused, newest first */
 	u64 also_unused[DRBD_MAX_PREDECESSORS];
-	/* UUID last created here; 0 once a node in @absent may have it */
+	u64 created;	/* UUID last created here */
+	/* the same, but 0 once a node in @absent may have it */
 	u64 newest;
 	/* mask of the peers that were left behind by @newest */
 	u64 absent;

@@ -34,7 +34,7 @@
 #define DRBD_CHG_FORCE_RECALC		BIT(5)	/* proceed without a change */
 #define DRBD_CHG_IGN_OUTD		BIT(6)	/* see cancel_outdate() */
 #define DRBD_CHG_CLUSTER_WIDE		BIT(7)	/* ask peer before a resync */
-#define DRBD_CHG_IGN_OPENERS		BIT(8)	/* demote while open */
+#define DRBD_CHG_IGN_OPENERS		BIT(8)	/* even if a device is open */
 #define DRBD_CHG_FORCE_UP_TO_DATE	BIT(9)	/* forced promotion */
 #define DRBD_CHG_FORCE_QUORUM		BIT(10)	/* likewise, without quorum */
 
