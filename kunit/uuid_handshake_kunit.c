@@ -84,7 +84,7 @@ static const struct hs_row rows[] = {
 	{ "full sync, no data there", "C=a", "C=JC", GO, "SS", WFS, DRBD_BITMAP_SET },
 	{ "full sync, no data here", "C=JC", "C=a", GO, "TS", WFT, DRBD_BITMAP_SET_ALL },
 	{ "third slot", "C=a n4=b", "C=b", GO, "SC(4)", WFS, DRBD_BITMAP_COPY },
-	{ "third slot, target", "C=b", "C=a n4=b", GO, "TC(4)", WFT, DRBD_BITMAP_CLEAR },
+	{ "third slot, target", "C=b", "C=a n4=b", GO, "TC(4)", WFT, DRBD_BITMAP_KEEP },
 	/* missed end of a resync */
 	{ "missed finish, no bits", "C=a", "C=a", RETRY, "RETRY", .missed = DRBD_MISSED_SOURCE,
 		.proto = 123 },
@@ -769,17 +769,7 @@ static void handshake_bitmap_test(struct kunit *test)
 	drbd_strategy_bitmap(&h, &d, &todo);
 	KUNIT_EXPECT_EQ(test, todo.op, DRBD_BITMAP_KEEP);
 	KUNIT_EXPECT_EQ(test, todo.merge, BIT_ULL(2));
-	h.disk = OUT;
-	drbd_strategy_bitmap(&h, &d, &todo);
-	KUNIT_EXPECT_EQ(test, todo.op, DRBD_BITMAP_KEEP);
 	h.disk = CON;
-	drbd_strategy_bitmap(&h, &d, &todo);
-	KUNIT_EXPECT_EQ(test, todo.op, DRBD_BITMAP_CLEAR);
-	/* It has writes that others do not have. */
-	h.c.flags = DRBD_UUID_FLAG_CRASHED_PRIMARY;
-	drbd_strategy_bitmap(&h, &d, &todo);
-	KUNIT_EXPECT_EQ(test, todo.op, DRBD_BITMAP_KEEP);
-	h.c.flags = DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM;
 	drbd_strategy_bitmap(&h, &d, &todo);
 	KUNIT_EXPECT_EQ(test, todo.op, DRBD_BITMAP_KEEP);
 	d.strategy = DRBD_SOURCE_USE_BITMAP;
@@ -1086,7 +1076,7 @@ static void handshake_now_bitmap_test(struct kunit *test)
 
 	drbd_uuid_compare_now(h, DRBD_COMPARE_AFTER_UNSTABLE, &r);
 	KUNIT_EXPECT_EQ(test, r.repl, WFT);
-	KUNIT_EXPECT_EQ(test, r.bitmap.op, DRBD_BITMAP_CLEAR);
+	KUNIT_EXPECT_EQ(test, r.bitmap.op, DRBD_BITMAP_KEEP);
 }
 
 /* The peer decided when this disk was Outdated, and became the source. */

@@ -137,17 +137,6 @@ static bool plan_missed_uuid(const struct drbd_handshake *h,
 }
 
 /*
- * Does the disk match its generation exactly? Partial resyncs and the last
- * writes of a crashed Primary are only recorded in its own bitmap.
- */
-static bool disk_matches_generation(const struct drbd_handshake *h)
-{
-	return h->disk > DRBD_D_OUTDATED &&
-	       !(h->c.flags & (DRBD_UUID_FLAG_CRASHED_PRIMARY |
-			       DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM));
-}
-
-/*
  * Determine how to prepare the bitmap. The caller does that without suspending
  * I/O, and only stores the new bitmap UUID once the bits are on disk.
  *
@@ -156,8 +145,10 @@ static bool disk_matches_generation(const struct drbd_handshake *h)
  * as that resync may be paused and then cancelled.
  *
  * Another node's bitmap is incomplete after a partial resync to that node; a
- * vacant slot never is. The local bitmap must not be cleared if the disk may
- * differ from others of its generation.
+ * vacant slot never is.
+ *
+ * Unlike in DRBD 9.3, a target never clears its bitmap. That may be the only
+ * record of a partial resync, or of the last writes of a lost Primary.
  */
 void drbd_strategy_bitmap(const struct drbd_handshake *h,
 			  const struct drbd_uuid_decision *d,
@@ -170,9 +161,6 @@ void drbd_strategy_bitmap(const struct drbd_handshake *h,
 		plan_copy_bitmap(h->c.ids, d->node, h->partial, todo);
 		break;
 	case DRBD_TARGET_CLEAR_BITMAP:
-		if (disk_matches_generation(h))
-			todo->op = DRBD_BITMAP_CLEAR;
-		fallthrough;
 	case DRBD_TARGET_USE_BITMAP:
 		if (h->other_source != DRBD_NO_NODE)
 			todo->merge = drbd_node_mask(h->other_source);

@@ -916,6 +916,8 @@ static bool drbd_twopc_start_attempt(struct drbd_resource *res,
 	};
 	drbd_change_begin(&chg, &res->st, own->flags);
 	chg.cause = own->cause;
+	if (!attempt)
+		cl->own_since = jiffies;
 	drbd_twopc_fill_env(res, &env);
 	if (own->resize) {
 		drbd_resize_fill_request(own->resize, &own->req);

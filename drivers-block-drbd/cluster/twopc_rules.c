@@ -117,8 +117,9 @@ enum drbd_rv drbd_twopc_check_primaries(const struct drbd_twopc_primaries *p)
 	return DRBD_SS_SUCCESS;
 }
 
-/* With the default backoff, these attempts take a few seconds. */
+/* Both are minimums: the random backoff can be close to zero. */
 #define LAST_DISK_ATTEMPTS	4
+#define LAST_DISK_MS		2000
 
 /* All nodes have agreed. Must the initiator ask them again? */
 bool drbd_twopc_votes_are_stale(const struct drbd_twopc *tp,
@@ -132,7 +133,7 @@ bool drbd_twopc_votes_are_stale(const struct drbd_twopc *tp,
 	 * know all the others, one of us has yet to get a P_STATE.
 	 */
 	if (env->takes_last_disk && !(~tp->reply.weak_nodes & ~known) &&
-	    tp->attempt < LAST_DISK_ATTEMPTS)
+	    (tp->attempt < LAST_DISK_ATTEMPTS || env->own_ms < LAST_DISK_MS))
 		return true;
 	/*
 	 * The votes may have counted on a disk that has failed since. Ask

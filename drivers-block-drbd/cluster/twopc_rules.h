@@ -166,6 +166,7 @@ struct drbd_twopc_env {
 	bool known_volume;		/* the volume of a PREPARE exists */
 	bool no_volumes;		/* a connect has no handshake packets */
 	bool takes_last_disk;		/* see drbd_twopc_takes_last_disk() */
+	unsigned int own_ms;		/* since our first attempt */
 	/* UpToDate disks of this node and its neighbors, over all volumes */
 	unsigned int good_disks;
 	unsigned int twopc_timeout;

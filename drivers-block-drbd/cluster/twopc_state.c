@@ -144,6 +144,7 @@ void drbd_twopc_fill_env(struct drbd_resource *res, struct drbd_twopc_env *env)
 	}
 	env->takes_last_disk =
 		drbd_twopc_takes_last_disk(res, env->primary_peers);
+	env->own_ms = jiffies_to_msecs(jiffies - res->cluster.own_since);
 }
 
 /* Translate a peer's request into our new state. */

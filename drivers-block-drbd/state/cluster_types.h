@@ -313,7 +313,7 @@ enum drbd_strategy {
 	DRBD_TARGET_IF_BOTH_FAILED,	/* equal UUIDs; a Primary wins anyway */
 	DRBD_TARGET_USE_BITMAP,		/* bitmap-based resync */
 	DRBD_TARGET_SET_BITMAP,		/* target of a full resync */
-	DRBD_TARGET_CLEAR_BITMAP,	/* use only the source's bitmap */
+	DRBD_TARGET_CLEAR_BITMAP,	/* the source copies a bitmap */
 	/* diverged from a common bitmap UUID; a policy may resolve it */
 	DRBD_SPLIT_BRAIN,
 	/* diverged from an older ancestor, or unresolved */

@@ -57,6 +57,8 @@ struct drbd_cluster {
 	struct drbd_twopc_actions acts;
 	/* our own change in progress; protected by @mutex */
 	struct drbd_local_change *own;
+	/* jiffies at its first attempt; under the state lock */
+	unsigned long own_since;
 	struct delayed_work timer[2];
 	/* transaction id of each timer; protected by @mutex */
 	u32 timer_tid[2];
