@@ -301,6 +301,110 @@ static noinline_for_stack bool drbd_uuids_crossed(struct drbd_peer_device *pd)
 	return drbd_uuid_crossed_promotion(ids, &env, node);
 }
 
+static bool drbd_can_compare(struct drbd_peer_device *pd, int d, int c)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+
+	if (c < 0 || d < 0 || !pd->uuids_valid)
+		return false;
+	if (st->s.dev[d].old.disk < DRBD_D_INCONSISTENT)
+		return false;
+	if (st->s.conn[c].old.cstate != DRBD_C_CONNECTED)
+		return false;
+	if (drbd_state_pd(&st->s, d, c)->old.disk < DRBD_D_INCONSISTENT)
+		return false;
+	return !drbd_uuids_crossed(pd);
+}
+
+/*
+ * In a split brain, the peer would wait or ask forever. Reconnect, so
+ * that the handshake reports it. Next to a Primary, the handshake would
+ * only be retried, so reconnect only if the peer waits for our bitmap.
+ */
+static bool drbd_split_brain_reconnects(struct drbd_peer_device *pd,
+					const struct drbd_handshake *h)
+{
+	if (pd->last_conn == DRBD_R_WF_BITMAP_T)
+		return true;
+	return h->stable && h->role == DRBD_ROLE_SECONDARY &&
+	       pd->uuids.flags & DRBD_UUID_FLAG_STABLE;
+}
+
+/* Fill in @h and @r. Returns false if the UUIDs cannot be compared now. */
+static bool drbd_compare_decide(struct drbd_peer_device *pd,
+				enum drbd_compare_kind kind,
+				struct drbd_handshake *h,
+				struct drbd_compare_now *r)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	int c = drbd_states_conn(st, pd->conn->node_id);
+	int d = drbd_states_dev(st, pd->dev->volume);
+	struct drbd_state_pd *sp;
+
+	if (!drbd_can_compare(pd, d, c))
+		return false;
+	sp = drbd_state_pd(&st->s, d, c);
+	drbd_handshake_init_compare(pd, h);
+	h->disk = st->s.dev[d].old.disk;
+	drbd_uuid_rewind_to_sent(&pd->questions, kind, h);
+	h->peer_disk = sp->old.disk;
+	h->peer_role = st->s.conn[c].old.peer_role;
+	drbd_uuid_compare_now(h, kind, r);
+	/* Only an Outdated disk would ask the UpToDate peer for a resync. */
+	if (h->peer_disk == DRBD_D_CONSISTENT &&
+	    drbd_state_has_good_data(&st->s, d, DRBD_OLD))
+		r->take_disk = false;
+	if (kind == DRBD_COMPARE_REQUESTED &&
+	    drbd_split_brain_reconnects(pd, h) &&
+	    sp->old.repl == DRBD_R_ESTABLISHED &&
+	    !drbd_strategy_determined(r->d.strategy))
+		r->reconnect = true;
+	if (r->reconnect)
+		drbd_warn(pd, "cannot agree on a resync; reconnecting\n");
+	if (r->repl != DRBD_R_OFF && drbd_ov_can_abort(pd)) {
+		drbd_warn(pd, "aborting online verify for a resync; reconnecting\n");
+		r->reconnect = true;
+		r->repl = DRBD_R_OFF;
+	}
+	/*
+	 * Leave the bitmap alone in a resync, as the peer is only told of newly
+	 * set bits, and while the peer's is coming in, which will start one.
+	 */
+	if (sp->old.repl != DRBD_R_ESTABLISHED &&
+	    drbd_resync_must_repeat(sp->old.repl, r->repl))
+		pd->resync.again = r->repl;
+	if (sp->old.repl != DRBD_R_ESTABLISHED || READ_ONCE(pd->resync.rx_open))
+		r->repl = DRBD_R_OFF;
+	return true;
+}
+
+/* Take the peer's disk state or start the resync. Returns false if refused. */
+static bool drbd_compare_change_state(struct drbd_peer_device *pd,
+				      const struct drbd_handshake *h,
+				      const struct drbd_compare_now *r)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_state_pd *sp;
+	struct drbd_change chg;
+	int d;
+
+	/* A reader has no veto: the source starts without asking us. */
+	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY | DRBD_CHG_IGN_OPENERS);
+	chg.cause = "compare-uuids";
+	d = drbd_states_dev(st, dev->volume);
+	sp = drbd_pd_state(pd);
+	/* Don't undo fencing: the peer may be fenced too by now. */
+	if (sp && r->take_disk && !dev->outdated &&
+	    sp->old.disk == h->peer_disk && st->s.dev[d].old.disk == h->disk &&
+	    !drbd_state_misses_primary(&st->s, d) &&
+	    !drbd_state_needs_resync(&st->s, d))
+		st->s.dev[d].new.disk = sp->old.disk;
+	else if (sp && !r->take_disk && sp->old.repl == DRBD_R_ESTABLISHED)
+		sp->new.repl = r->repl;
+	return drbd_change_end(&chg) >= DRBD_SS_SUCCESS;
+}
+
 /* Compare UUIDs with a connected peer, and start a resync if needed. */
 void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 {
@@ -311,67 +415,21 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 	struct drbd_state_pd *sp;
 	struct drbd_handshake *h __free(kfree) =
 		kmalloc_obj(*h, GFP_NOIO | __GFP_NOFAIL);
-	struct drbd_change chg;
 	bool considered;
-	int c, d;
 
 	guard(mutex)(&pd->compare);
 	spin_lock_irq(&st->lock);
-	c = drbd_states_conn(st, pd->conn->node_id);
-	d = drbd_states_dev(st, dev->volume);
-	if (c < 0 || d < 0 || !pd->uuids_valid ||
-	    st->s.dev[d].old.disk < DRBD_D_INCONSISTENT ||
-	    st->s.conn[c].old.cstate != DRBD_C_CONNECTED ||
-	    drbd_state_pd(&st->s, d, c)->old.disk < DRBD_D_INCONSISTENT ||
-	    drbd_uuids_crossed(pd)) {
+	if (!drbd_compare_decide(pd, kind, h, &r)) {
 		spin_unlock_irq(&st->lock);
 		return;
 	}
-	sp = drbd_state_pd(&st->s, d, c);
-	drbd_handshake_init_compare(pd, h);
-	h->disk = st->s.dev[d].old.disk;
-	drbd_uuid_rewind_to_sent(&pd->questions, kind, h);
-	h->peer_disk = sp->old.disk;
-	h->peer_role = st->s.conn[c].old.peer_role;
-	drbd_uuid_compare_now(h, kind, &r);
-	/* Only an Outdated disk would ask the UpToDate peer for a resync. */
-	if (h->peer_disk == DRBD_D_CONSISTENT &&
-	    drbd_state_has_good_data(&st->s, d, DRBD_OLD))
-		r.take_disk = false;
-	/*
-	 * In a split brain, the peer would wait or ask forever. Reconnect, so
-	 * that the handshake reports it. Next to a Primary, the handshake would
-	 * only be retried, so reconnect only if the peer waits for our bitmap.
-	 */
-	if (kind == DRBD_COMPARE_REQUESTED &&
-	    (pd->last_conn == DRBD_R_WF_BITMAP_T ||
-	     (h->stable && h->role == DRBD_ROLE_SECONDARY &&
-	      pd->uuids.flags & DRBD_UUID_FLAG_STABLE)) &&
-	    sp->old.repl == DRBD_R_ESTABLISHED &&
-	    !drbd_strategy_determined(r.d.strategy))
-		r.reconnect = true;
-	if (r.reconnect)
-		drbd_warn(pd, "cannot agree on a resync; reconnecting\n");
-	if (r.repl != DRBD_R_OFF && drbd_ov_can_abort(pd)) {
-		drbd_warn(pd, "aborting online verify for a resync; reconnecting\n");
-		r.reconnect = true;
-		r.repl = DRBD_R_OFF;
-	}
-	/*
-	 * Leave the bitmap alone in a resync, as the peer is only told of newly
-	 * set bits, and while the peer's is coming in, which will start one.
-	 */
-	if (sp->old.repl != DRBD_R_ESTABLISHED &&
-	    drbd_resync_must_repeat(sp->old.repl, r.repl))
-		pd->resync.again = r.repl;
-	if (sp->old.repl != DRBD_R_ESTABLISHED || READ_ONCE(pd->resync.rx_open))
-		r.repl = DRBD_R_OFF;
 	considered = pd->consider_resync && r.repl != DRBD_R_OFF;
 	pd->consider_resync &= !considered;	/* compare only once */
 	if (r.d.fix)
 		drbd_uuid_compare_fix(&dev->uuids, &pd->uuids,
 				      pd->conn->node_id, r.d.fix,
 				      dev->res->dagtag.now);
+	sp = drbd_pd_state(pd);
 	if (r.discharge && sp->old.reconcile_owed) {
 		sp->old.reconcile_owed = false;
 		drbd_state_begin(&st->s);
@@ -387,20 +445,7 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 	todo = (struct drbd_handshake_result) { .d = r.d, .bitmap = r.bitmap };
 	if (!r.take_disk)
 		drbd_bm_apply_handshake(pd, &todo);
-	/* A reader has no veto: the source starts without asking us. */
-	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY | DRBD_CHG_IGN_OPENERS);
-	chg.cause = "compare-uuids";
-	d = drbd_states_dev(st, dev->volume);
-	sp = drbd_pd_state(pd);
-	/* Don't undo fencing: the peer may be fenced too by now. */
-	if (sp && r.take_disk && !dev->outdated &&
-	    sp->old.disk == h->peer_disk && st->s.dev[d].old.disk == h->disk &&
-	    !drbd_state_misses_primary(&st->s, d) &&
-	    !drbd_state_needs_resync(&st->s, d))
-		st->s.dev[d].new.disk = sp->old.disk;
-	else if (sp && !r.take_disk && sp->old.repl == DRBD_R_ESTABLISHED)
-		sp->new.repl = r.repl;
-	if (drbd_change_end(&chg) < DRBD_SS_SUCCESS && considered) {
+	if (!drbd_compare_change_state(pd, h, &r) && considered) {
 		guard(spinlock_irq)(&st->lock);
 		pd->consider_resync = pd->uuids_valid;
 	}

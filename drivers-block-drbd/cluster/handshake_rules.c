@@ -604,6 +604,86 @@ static bool attached_disk_may_revert(const struct drbd_handshake *h,
 		 h->disk == DRBD_D_INCONSISTENT));
 }
 
+/* May either node revert its generation in this handshake? */
+static bool revert_allowed(const struct drbd_handshake *h, bool guarded)
+{
+	const struct drbd_uuid_compare_input *c = &h->c;
+
+	if (!guarded && (h->two_primaries || c->wire_protocol == 'A'))
+		return false;
+	if (h->sb.always || h->dry_run || c->proto < 124)
+		return false;
+	if (!c->connecting && !h->attach)
+		return false;
+	if ((c->flags | c->view->flags) &
+	    (DRBD_UUID_FLAG_DISCARD_MY_DATA | DRBD_UUID_FLAG_SYNC_TARGET))
+		return false;
+	return !drbd_uuid_equal(c->self, c->view->current_uuid);
+}
+
+/* Others may have taken over: we were fenced, or the peer stayed up. */
+static bool may_have_failed_over(const struct drbd_handshake *h)
+{
+	if (h->role != DRBD_ROLE_SECONDARY ||
+	    !(h->c.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY))
+		return false;
+	if (h->disk == DRBD_D_OUTDATED)
+		return h->peer_disk >= DRBD_D_OUTDATED;
+	if (h->uuid_pinned)
+		return false;
+	return h->peer_disk > DRBD_D_OUTDATED && h->c.connecting &&
+	       h->c.view->flags & DRBD_UUID_FLAG_RECONNECT;
+}
+
+static bool peer_data_in_use(const struct drbd_handshake *h)
+{
+	/* Only a good disk counts: others take writes without their UUID. */
+	if (h->peer_disk <= DRBD_D_OUTDATED)
+		return false;
+	if (h->c.ids->invalidated)
+		return true;
+	if (h->attach && h->disk > DRBD_D_INCONSISTENT)
+		return true;
+	return h->peer_role == DRBD_ROLE_PRIMARY ||
+	       !(h->c.view->flags & DRBD_UUID_FLAG_STABLE);
+}
+
+static bool own_data_in_use(const struct drbd_handshake *h)
+{
+	if (h->attach)
+		return h->own_disk > DRBD_D_OUTDATED;
+	return h->role == DRBD_ROLE_PRIMARY && h->own_disk == DRBD_D_UP_TO_DATE;
+}
+
+/* An Outdated disk cannot use the quorum that its neighbors give it. */
+static bool own_disk_quorate(const struct drbd_handshake *h)
+{
+	if (h->attach)
+		return h->own_disk != DRBD_D_NEGOTIATING;
+	return h->sb.quorum && h->sb.quorate && h->disk != DRBD_D_OUTDATED;
+}
+
+static bool peer_disk_quorate(const struct drbd_handshake *h)
+{
+	if (h->attach)
+		return !own_disk_quorate(h);
+	return h->sb.quorum && h->sb.peer_quorate &&
+	       h->peer_disk != DRBD_D_OUTDATED;
+}
+
+/* Only a connect can wait, or revert a disk that is attached. */
+static bool attach_needs_reconnect(const struct drbd_handshake *h,
+				   enum drbd_strategy strategy)
+{
+	if (!h->attach || h->role != DRBD_ROLE_SECONDARY ||
+	    h->peer_role != DRBD_ROLE_SECONDARY)
+		return false;
+	if (!h->stable || !(h->c.view->flags & DRBD_UUID_FLAG_STABLE))
+		return false;
+	return attached_disk_may_revert(h, strategy) ||
+	       (drbd_strategy_is_source(strategy) && h->defer_resync);
+}
+
 /*
  * A Primary stores a new UUID before it sends it. If it fails in between and
  * the others take over, it seems to have newer data, or a split brain. But a
@@ -625,56 +705,36 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 	const struct drbd_uuid_compare_input *c = &h->c;
 	const struct drbd_uuid_slot *own = &c->ids->slots[c->peer];
 	bool split = is_split_brain(r->d.strategy);
-	/* Others may have taken over: we were fenced, or the peer stayed up. */
-	bool crashed = h->role == DRBD_ROLE_SECONDARY &&
-		       c->flags & DRBD_UUID_FLAG_CRASHED_PRIMARY &&
-		       (h->disk == DRBD_D_OUTDATED ? h->peer_disk >= h->disk :
-			h->peer_disk > DRBD_D_OUTDATED && c->connecting &&
-			c->view->flags & DRBD_UUID_FLAG_RECONNECT &&
-			!h->uuid_pinned);
-	/* Only a good disk counts: others take writes without their UUID. */
-	bool used = h->peer_disk > DRBD_D_OUTDATED &&
-		    (h->peer_role == DRBD_ROLE_PRIMARY || c->ids->invalidated ||
-		     (h->attach && h->disk > DRBD_D_INCONSISTENT) ||
-		     !(c->view->flags & DRBD_UUID_FLAG_STABLE));
 	bool source = drbd_strategy_is_source(r->d.strategy);
+	bool superseded = peer_data_in_use(h) || may_have_failed_over(h);
 	/* Our good disk would lose its data to the generation of the peer. */
 	bool took_over = drbd_strategy_is_target(r->d.strategy) &&
-			 (h->attach ? h->own_disk > DRBD_D_OUTDATED :
-			  h->role == DRBD_ROLE_PRIMARY && h->own_disk == DRBD_D_UP_TO_DATE);
-	/* An Outdated disk cannot use the quorum that its neighbors give it. */
-	bool quorate = h->attach ? h->own_disk != DRBD_D_NEGOTIATING :
-		h->sb.quorum && h->sb.quorate && h->disk != DRBD_D_OUTDATED;
-	bool peer_quorate = h->attach ? !quorate :
-		h->sb.quorum && h->sb.peer_quorate && h->peer_disk != DRBD_D_OUTDATED;
+			 own_data_in_use(h);
+	bool quorate = own_disk_quorate(h);
+	bool peer_quorate = peer_disk_quorate(h);
 	bool guarded = h->sb.quorum || h->stonith;
 	/* The test for our own generation below, from the peer's side */
 	bool peer_may_revert = !peer_quorate && !c->view->bitmap[c->ids->self];
 	bool contested = guarded && third_disk_on_both_sides(c);
-	/* With a weak quorum, both can stay quorate, and then neither goes back. */
+	/* With a weak quorum, both can stay quorate; then neither goes back. */
 	bool tied = h->weak_quorum && quorate && peer_quorate;
-	bool wait = h->revert_overdue ? contested && !tied : contested || peer_may_revert;
+	bool wait = h->revert_overdue ? contested && !tied :
+					contested || peer_may_revert;
 
-	if ((!guarded && (h->two_primaries || c->wire_protocol == 'A')) ||
-	    h->sb.always || h->dry_run || c->proto < 124 ||
-	    !(c->connecting || h->attach) ||
-	    (c->flags | c->view->flags) & (DRBD_UUID_FLAG_DISCARD_MY_DATA |
-					   DRBD_UUID_FLAG_SYNC_TARGET) ||
-	    drbd_uuid_equal(c->self, c->view->current_uuid))
+	if (!revert_allowed(h, guarded))
 		return;
-	/* Only a connect can wait, or revert a disk that is attached. */
-	if (h->attach && h->stable && h->role == DRBD_ROLE_SECONDARY &&
-	    h->peer_role == DRBD_ROLE_SECONDARY &&
-	    c->view->flags & DRBD_UUID_FLAG_STABLE &&
-	    (attached_disk_may_revert(h, r->d.strategy) ||
-	     (source && h->defer_resync))) {
+	if (attach_needs_reconnect(h, r->d.strategy)) {
 		r->reconnect = true;
-	} else if ((split || (source && (used || crashed))) && !quorate &&
-		   !own->uuid) {
+		r->d.strategy = DRBD_RETRY_CONNECT;
+		return;
+	}
+	if ((split || (source && superseded)) && !quorate && !own->uuid) {
 		/* Ours is unused if the peer has yet to confirm it. */
-		if (own->confirmed && drbd_peer_has_uuid(c->view, own->confirmed))
+		if (own->confirmed &&
+		    drbd_peer_has_uuid(c->view, own->confirmed))
 			r->d.fix = DRBD_FIX_REVERT_SELF;
-		else if (split && contested && c->connecting && !h->revert_overdue)
+		else if (split && contested && c->connecting &&
+			 !h->revert_overdue)
 			r->notices |= DRBD_HS_MAYBE_UNUSED;
 		else
 			return;

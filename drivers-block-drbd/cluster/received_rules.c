@@ -565,6 +565,59 @@ static bool primary_uses_stale_disk(const struct drbd_uuids *ids,
 	return false;
 }
 
+/* Would the new UUID of the Primary @from, after @last, fork our generation? */
+static bool new_current_forks(const struct drbd_uuids *ids,
+			      const struct drbd_uuid_env *env, int from,
+			      u64 last, u64 weak)
+{
+	if (drbd_uuid_equal(last, ids->current_uuid))
+		return false;
+	/* It has missed the UUID of a Primary; see uuid_rotation_forks(). */
+	if (drbd_uuid_is_valid(last) &&
+	    weak & ~drbd_node_mask(from) & drbd_uuid_good_primaries(env))
+		return true;
+	/* A second Primary can leave a disk behind without a fork. */
+	if (env->role == DRBD_ROLE_SECONDARY &&
+	    drbd_uuid_authoritative(env) == drbd_node_mask(from))
+		return primary_uses_stale_disk(ids, env, from, last, weak);
+	return false;
+}
+
+/*
+ * If a peer with a disk had @uuid before or is not weak, it only has it
+ * from the Primary that it has lost. We lack those writes, so we keep
+ * our UUID; uuid_rotation_forks() notices that at the next rotation.
+ */
+static bool peer_adopted_uuid(const struct drbd_uuids *ids,
+			      const struct drbd_uuid_peer *peer, u64 uuid,
+			      bool is_weak)
+{
+	u64 last = peer->uuids->current_uuid;
+
+	if (peer->disk < DRBD_D_INCONSISTENT ||
+	    drbd_uuid_equal(last, ids->current_uuid))
+		return false;
+	return drbd_uuid_equal(last, uuid) || !is_weak;
+}
+
+static void store_peer_current(struct drbd_uuids *ids,
+			       struct drbd_uuid_env *env, int from, u64 uuid,
+			       u64 weak)
+{
+	struct drbd_uuid_peer *peer = &env->peer[from];
+
+	/* The mask of a Secondary with a disk lists its Primaries instead. */
+	if (peer->role != DRBD_ROLE_SECONDARY ||
+	    peer->disk < DRBD_D_NEGOTIATING)
+		peer->uuids->node_mask = weak;
+	/* If this crossed our new UUID, keep that as drbd_uuid_store() does. */
+	if (!rotates_without_disk(ids, env) || !drbd_peer_is_past(peer, uuid) ||
+	    peer->role != DRBD_ROLE_SECONDARY || peer->disk < DRBD_D_UP_TO_DATE)
+		peer->uuids->current_uuid = uuid;
+	if (!(ids->slots[from].flags & DRBD_MDF_HAVE_BITMAP))
+		ids->slots[from].flags |= DRBD_MDF_NODE_EXISTS;
+}
+
 /*
  * Handle P_CURRENT_UUID from @from; returns DRBD_RECV_* actions. A peer without
  * a good disk sends its exposed UUID, and any peer that has lost a Primary that
@@ -578,27 +631,12 @@ unsigned int drbd_uuid_received_current(struct drbd_uuids *ids,
 	struct drbd_uuid_peer *peer = &env->peer[from];
 	u64 last = peer->uuids->current_uuid;
 	bool unknown = drbd_uuid_is_behind(ids, uuid);
-	/*
-	 * If a peer with a disk had @uuid before or is not weak, it only has it
-	 * from the Primary that it has lost. We lack those writes, so we keep
-	 * our UUID; uuid_rotation_forks() notices that at the next rotation.
-	 */
-	bool adopted = peer->disk >= DRBD_D_INCONSISTENT &&
-		       !drbd_uuid_equal(last, ids->current_uuid) &&
-		       (drbd_uuid_equal(last, uuid) ||
-			!(*weak & drbd_node_mask(from)));
+	bool adopted = peer_adopted_uuid(ids, peer, uuid,
+					 *weak & drbd_node_mask(from));
 	unsigned int todo = 0;
 
 	*weak |= drbd_node_mask(from);
-	/* The mask of a Secondary with a disk lists its Primaries instead. */
-	if (peer->role != DRBD_ROLE_SECONDARY || peer->disk < DRBD_D_NEGOTIATING)
-		peer->uuids->node_mask = *weak;
-	/* If this crossed our new UUID, keep that as drbd_uuid_store() does. */
-	if (!rotates_without_disk(ids, env) || !drbd_peer_is_past(peer, uuid) ||
-	    peer->role != DRBD_ROLE_SECONDARY || peer->disk < DRBD_D_UP_TO_DATE)
-		peer->uuids->current_uuid = uuid;
-	if (!(ids->slots[from].flags & DRBD_MDF_HAVE_BITMAP))
-		ids->slots[from].flags |= DRBD_MDF_NODE_EXISTS;
+	store_peer_current(ids, env, from, uuid, *weak);
 	if (peer->role == DRBD_ROLE_PRIMARY &&
 	    drbd_uuid_weak_sources(env, *weak))
 		todo |= DRBD_RECV_ABORT_WEAK;
@@ -619,16 +657,8 @@ unsigned int drbd_uuid_received_current(struct drbd_uuids *ids,
 		else if (unknown && !drbd_uuid_is_behind(ids, last))
 			todo |= DRBD_RECV_OUTDATE;
 	}
-	/* It has missed the UUID of a Primary; see uuid_rotation_forks(). */
-	if (todo & DRBD_RECV_NEW_CURRENT && drbd_uuid_is_valid(last) &&
-	    !drbd_uuid_equal(last, ids->current_uuid) &&
-	    *weak & ~drbd_node_mask(from) & drbd_uuid_good_primaries(env))
-		return DRBD_RECV_FORK;
-	/* A second Primary can leave a disk behind without a fork. */
-	if (todo & DRBD_RECV_NEW_CURRENT && env->role == DRBD_ROLE_SECONDARY &&
-	    drbd_uuid_authoritative(env) == drbd_node_mask(from) &&
-	    !drbd_uuid_equal(last, ids->current_uuid) &&
-	    primary_uses_stale_disk(ids, env, from, last, *weak))
+	if (todo & DRBD_RECV_NEW_CURRENT &&
+	    new_current_forks(ids, env, from, last, *weak))
 		return DRBD_RECV_FORK;
 	/* The Primary may assume that we adopt it; tell it that we do not. */
 	if (unknown && peer->role == DRBD_ROLE_PRIMARY &&

@@ -539,12 +539,11 @@ static void drbd_twopc_note_sync_target(struct drbd_resource *res,
 		pd->target_until = get_jiffies_64() + DRBD_STATE_MAX_DELAY;
 }
 
-static void drbd_twopc_propose(struct drbd_resource *res,
-			       const struct drbd_twopc_msg *msg,
-			       const struct drbd_twopc_apply *apply)
+/* Record what the transaction implies for the data of each volume. */
+static void drbd_twopc_update_volumes(struct drbd_resource *res,
+				      const struct drbd_twopc_msg *msg,
+				      const struct drbd_twopc_apply *apply)
 {
-	struct drbd_cluster *cl = &res->cluster;
-	struct drbd_states *st = &res->st;
 	struct drbd_device *dev;
 	unsigned long volume;
 
@@ -566,6 +565,47 @@ static void drbd_twopc_propose(struct drbd_resource *res,
 		xa_for_each(&res->devices, volume, dev)
 			dev->raised &= ~drbd_node_mask(msg->initiator);
 	drbd_twopc_note_sync_target(res, msg);
+}
+
+/* Outdate or confirm disks, depending on which Primaries they can reach. */
+static void drbd_twopc_propose_disks(struct drbd_resource *res,
+				     const struct drbd_twopc_msg *msg,
+				     const struct drbd_twopc_apply *apply)
+{
+	struct drbd_states *st = &res->st;
+
+	if (apply->peer_outdated)
+		drbd_twopc_outdate_peer(res, msg->initiator);
+	st->s.weak = apply->outdate || (st->s.weak && apply->far_primary);
+	/*
+	 * The COMMIT of a disconnect also names a Primary that leaves with it.
+	 * Ask again, or we would stay weak, and never resync from the other one.
+	 */
+	if (st->s.weak && st->s.old.role != DRBD_ROLE_PRIMARY &&
+	    drbd_twopc_is_disconnect(msg) && !apply->initiator &&
+	    msg->target != res->node_id && hweight64(apply->primary_nodes) > 1)
+		drbd_cluster_queue_empty_twopc(res);
+	/*
+	 * Of two Primaries that disconnect, only the target is outdated. It may
+	 * still write through a third node, so outdate the initiator too.
+	 */
+	if (apply->outdate && st->s.old.role == DRBD_ROLE_PRIMARY &&
+	    drbd_twopc_is_disconnect(msg) && msg->target == res->node_id)
+		drbd_cluster_queue_empty_twopc(res);
+	if (apply->outdate)
+		drbd_state_outdate_weak_disks(&st->s, apply->primary_nodes);
+	else if (apply->confirm)
+		drbd_confirm_consistent_disks(res);
+}
+
+static void drbd_twopc_propose(struct drbd_resource *res,
+			       const struct drbd_twopc_msg *msg,
+			       const struct drbd_twopc_apply *apply)
+{
+	struct drbd_cluster *cl = &res->cluster;
+	struct drbd_states *st = &res->st;
+
+	drbd_twopc_update_volumes(res, msg, apply);
 	if (apply->initiator) {
 		if (drbd_twopc_is_connect(msg))
 			drbd_twopc_set_peer_role(st, msg->target,
@@ -595,28 +635,7 @@ static void drbd_twopc_propose(struct drbd_resource *res,
 	/* A node that goes down is far until its last disconnect. */
 	if (!apply->primary_nodes && !drbd_twopc_is_disconnect(msg))
 		drbd_doubt_far_members(res, apply->members);
-	if (apply->peer_outdated)
-		drbd_twopc_outdate_peer(res, msg->initiator);
-	st->s.weak = apply->outdate || (st->s.weak && apply->far_primary);
-	/*
-	 * The COMMIT of a disconnect also names a Primary that leaves with it.
-	 * Ask again, or we would stay weak, and never resync from the other one.
-	 */
-	if (st->s.weak && st->s.old.role != DRBD_ROLE_PRIMARY &&
-	    drbd_twopc_is_disconnect(msg) && !apply->initiator &&
-	    msg->target != res->node_id && hweight64(apply->primary_nodes) > 1)
-		drbd_cluster_queue_empty_twopc(res);
-	/*
-	 * Of two Primaries that disconnect, only the target is outdated. It may
-	 * still write through a third node, so outdate the initiator too.
-	 */
-	if (apply->outdate && st->s.old.role == DRBD_ROLE_PRIMARY &&
-	    drbd_twopc_is_disconnect(msg) && msg->target == res->node_id)
-		drbd_cluster_queue_empty_twopc(res);
-	if (apply->outdate)
-		drbd_state_outdate_weak_disks(&st->s, apply->primary_nodes);
-	else if (apply->confirm)
-		drbd_confirm_consistent_disks(res);
+	drbd_twopc_propose_disks(res, msg, apply);
 }
 
 /*

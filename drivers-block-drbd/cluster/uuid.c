@@ -660,6 +660,71 @@ static unsigned int drbd_84_uuid_actions(struct drbd_peer_device *pd,
 	return todo;
 }
 
+static void drbd_fill_uuid_recv_ctx(struct drbd_peer_device *pd,
+				    const struct drbd_state_pd *sp,
+				    const struct drbd_uuid_env *env,
+				    struct drbd_uuid_recv_ctx *ctx)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_state_dev *sd = drbd_req_state(dev);
+	int node = pd->conn->node_id;
+
+	/*
+	 * The peer has yet to get the UUID of a running rotation. And if the
+	 * other Primary has lost its disk, its new UUID may be on that disk.
+	 */
+	ctx->due = sd->old.want_new_uuid && !dev->generating &&
+		   !(drbd_absent_disks(dev, DRBD_D_NEGOTIATING) &
+		     drbd_uuid_authoritative(env));
+	ctx->two_primaries = drbd_multi_primary(dev->res);
+	ctx->had_two_primaries = dev->res->cluster.had_two_primaries;
+	ctx->twopc = dev->res->cluster.tp.state != DRBD_TWOPC_IDLE;
+	ctx->stable_source =
+		drbd_sync_stable_source(env, dev->res->node_id, node,
+					ctx->two_primaries ? ~0ULL : 0);
+	ctx->reconcile = sp->old.reconcile_running;
+	ctx->reported = pd->state.disk;
+	ctx->crashed = sd->old.crashed_primary || sd->old.primary_lost_quorum;
+}
+
+/* Apply the exceptions to @todo, the result of drbd_uuid_received(). */
+static unsigned int drbd_adjust_uuid_actions(struct drbd_peer_device *pd,
+					     const struct drbd_uuid_env *env,
+					     const struct drbd_peer_uuids *got,
+					     unsigned int todo)
+{
+	struct drbd_device *dev = pd->dev;
+	int node = pd->conn->node_id;
+	u64 theirs;
+
+	/* The peer's last P_STATE says UpToDate, but the next one will not. */
+	if (drbd_unreported_targets(dev) & drbd_node_mask(node))
+		todo &= ~DRBD_RECV_RAISE_PEER;
+	/* A disk that the peer did not know of still needs its initial sync. */
+	if (env->disk < DRBD_D_INCONSISTENT &&
+	    pd->state.pdsk == DRBD_D_DISKLESS)
+		todo &= ~DRBD_RECV_SKIP_SYNC;
+	/*
+	 * A disk that only we have lost still takes a rotation of our own. That
+	 * includes our own disk, if the peer's UUID predates its failure.
+	 */
+	if (todo & DRBD_RECV_CANCEL_ROTATE &&
+	    (drbd_misses_disk(dev, drbd_peer_weak_nodes(pd)) ||
+	     (dev->uuids.current_uuid && !got->bitmap[dev->res->node_id])))
+		todo &= ~(DRBD_RECV_CANCEL_ROTATE | DRBD_RECV_EXPOSE_LATER);
+	/* The choice is only free if both UUIDs leave the same disks behind. */
+	if (todo & DRBD_RECV_NEW_CURRENT &&
+	    !drbd_uuid_left_by_one(pd, env, got->node_mask, &theirs) &&
+	    !theirs && drbd_uuid_rotation_crossed(&dev->uuids, env, node)) {
+		todo &= ~DRBD_RECV_NEW_CURRENT;
+		dev->md_dirty |=
+			drbd_uuid_push_history(&dev->uuids, got->current_uuid);
+	}
+	if (drbd_conn_is_84(pd->conn))
+		todo = drbd_84_uuid_actions(pd, env, todo);
+	return todo;
+}
+
 static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 					  const struct drbd_peer_uuids *got,
 					  bool connecting, bool *flush)
@@ -672,7 +737,6 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 	struct drbd_state_pd *sp;
 	unsigned int todo;
 	bool unconfirmed;
-	u64 theirs;
 
 	drbd_volume_uuid_env(dev, &env);
 	*flush = !(got->flags & DRBD_UUID_FLAG_STABLE) &&
@@ -710,51 +774,12 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 	if (connecting && env.role == DRBD_ROLE_PRIMARY &&
 	    drbd_uuid_equal(got->current_uuid, dev->uuids.exposed))
 		sd->old.want_new_uuid = true;
-	/*
-	 * The peer has yet to get the UUID of a running rotation. And if the
-	 * other Primary has lost its disk, its new UUID may be on that disk.
-	 */
-	ctx.due = sd->old.want_new_uuid && !dev->generating &&
-		  !(drbd_absent_disks(dev, DRBD_D_NEGOTIATING) &
-		    drbd_uuid_authoritative(&env));
-	ctx.two_primaries = drbd_multi_primary(dev->res);
-	ctx.had_two_primaries = dev->res->cluster.had_two_primaries;
-	ctx.twopc = dev->res->cluster.tp.state != DRBD_TWOPC_IDLE;
-	ctx.stable_source =
-		drbd_sync_stable_source(&env, dev->res->node_id, node,
-					ctx.two_primaries ? ~0ULL : 0);
-	ctx.reconcile = sp->old.reconcile_running;
-	ctx.reported = pd->state.disk;
-	ctx.crashed = sd->old.crashed_primary || sd->old.primary_lost_quorum;
+	drbd_fill_uuid_recv_ctx(pd, sp, &env, &ctx);
 	if (pd->uuids.flags & DRBD_UUID_FLAG_GOT_STABLE &&
 	    !pd->uuids.dirty_bits && !connecting && !dev->outdated)
 		sp->old.got_stable = true;
 	todo = drbd_uuid_received(&dev->uuids, &env, node, &ctx);
-	/* The peer's last P_STATE says UpToDate, but the next one will not. */
-	if (drbd_unreported_targets(dev) & drbd_node_mask(node))
-		todo &= ~DRBD_RECV_RAISE_PEER;
-	/* A disk that the peer did not know of still needs its initial sync. */
-	if (env.disk < DRBD_D_INCONSISTENT && pd->state.pdsk == DRBD_D_DISKLESS)
-		todo &= ~DRBD_RECV_SKIP_SYNC;
-	/*
-	 * A disk that only we have lost still takes a rotation of our own. That
-	 * includes our own disk, if the peer's UUID predates its failure.
-	 */
-	if (todo & DRBD_RECV_CANCEL_ROTATE &&
-	    (drbd_misses_disk(dev, drbd_peer_weak_nodes(pd)) ||
-	     (dev->uuids.current_uuid && !got->bitmap[dev->res->node_id])))
-		todo &= ~(DRBD_RECV_CANCEL_ROTATE | DRBD_RECV_EXPOSE_LATER);
-	/* The choice is only free if both UUIDs leave the same disks behind. */
-	if (todo & DRBD_RECV_NEW_CURRENT &&
-	    !drbd_uuid_left_by_one(pd, &env, got->node_mask, &theirs) &&
-	    !theirs && drbd_uuid_rotation_crossed(&dev->uuids, &env, node)) {
-		todo &= ~DRBD_RECV_NEW_CURRENT;
-		dev->md_dirty |=
-			drbd_uuid_push_history(&dev->uuids, got->current_uuid);
-	}
-	if (drbd_conn_is_84(pd->conn))
-		todo = drbd_84_uuid_actions(pd, &env, todo);
-	return todo;
+	return drbd_adjust_uuid_actions(pd, &env, got, todo);
 }
 
 /* The caller has begun a state change. */
@@ -1000,6 +1025,55 @@ static bool drbd_changes_unreported(struct drbd_peer_device *pd)
 }
 
 /*
+ * If both claim, the tie-breaker may choose us. After a restart, our
+ * bits may just be the extents of our activity log, while the peer may
+ * have lost quorum as Primary and hold completed writes that we lack.
+ * So yield. If it has restarted too, neither is known to be better, and
+ * only the winner of the tie gets here. This is for a peer that no
+ * longer is or follows a Primary, so that its bits are final.
+ */
+static bool drbd_claim_yields_tie(struct drbd_peer_device *pd)
+{
+	if (pd->hs.d.strategy != DRBD_SOURCE_IF_BOTH_FAILED ||
+	    !(pd->uuids.flags & DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM))
+		return false;
+	if (!(pd->uuids.flags & DRBD_UUID_FLAG_STABLE) ||
+	    pd->state.role == DRBD_ROLE_PRIMARY)
+		return false;
+	return !test_bit(DRBD_CONN_RECONNECT, &pd->conn->flags);
+}
+
+static void drbd_maybe_withdraw_claim(struct drbd_peer_device *pd,
+				      const struct drbd_uuid_env *env)
+{
+	struct drbd_device *dev = pd->dev;
+	int node = pd->conn->node_id;
+
+	if (pd->hs.d.rule != DRBD_RULE_LOST_QUORUM)
+		return;
+	if (env->disk > pd->state.disk)
+		return;
+	/* From protocol 119 on, the better disk wins despite a claim. */
+	if (env->disk < pd->state.disk && pd->conn->link.version >= 119)
+		return;
+	if (pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY ||
+	    drbd_claim_yields_tie(pd)) {
+		if (pd->uuids.dirty_bits)
+			dev->synced &= ~drbd_node_mask(node);
+	} else if (!pd->resync.recheck.differs &&
+		   drbd_follow_same_primary(env, node, DRBD_D_UP_TO_DATE)) {
+		drbd_bm_mark_obsolete(dev, drbd_node_mask(node));
+		/* Or the next write would set a bit before the retry. */
+		if (!dev->left_out)
+			dev->forgotten &= ~drbd_node_mask(node);
+	} else if (dev->synced & drbd_node_mask(node) &&
+		   drbd_uuid_stable(env) && drbd_peer_outlived_us(pd, env)) {
+		dev->synced &= ~drbd_node_mask(node);
+		dev->crash_owed |= drbd_node_mask(node);
+	}
+}
+
+/*
  * The UUID flags are sent before those of the peer are known, which may show
  * that our bits are no reason to be the source (see drbd_uuid_own_flags()): a
  * crashed Primary brings its own resync, bits from before our start must not
@@ -1046,43 +1120,12 @@ bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 	    pd->lost.sent && !pd->lost.received)
 		dev->synced |= (dev->orphaned | dev->left_out) &
 			       drbd_node_mask(node);
-	/* Both returns below repeat the handshake if this changes the flags. */
+	/* The handshake is repeated if this changes the flags. */
 	pd->no_claim = drbd_recheck_suffices(pd, &env);
 	/* If blocks differ, trust the peer: our disk may be from a snapshot. */
 	pd->resync.lacks |= pd->no_claim && drbd_peer_outlived_us(pd, &env) &&
 			    !(dev->uncompared & drbd_node_mask(node));
-	/* From protocol 119 on, the better disk wins despite a claim. */
-	if (pd->hs.d.rule != DRBD_RULE_LOST_QUORUM ||
-	    env.disk > pd->state.disk ||
-	    (env.disk < pd->state.disk && pd->conn->link.version >= 119))
-		return flags != drbd_volume_uuid_flags(pd);
-	/*
-	 * If both claim, the tie-breaker may choose us. After a restart, our
-	 * bits may just be the extents of our activity log, while the peer may
-	 * have lost quorum as Primary and hold completed writes that we lack.
-	 * So yield. If it has restarted too, neither is known to be better, and
-	 * only the winner of the tie gets here. This is for a peer that no
-	 * longer is or follows a Primary, so that its bits are final.
-	 */
-	if (pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY ||
-	    (pd->hs.d.strategy == DRBD_SOURCE_IF_BOTH_FAILED &&
-	     pd->uuids.flags & DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM &&
-	     pd->uuids.flags & DRBD_UUID_FLAG_STABLE &&
-	     pd->state.role != DRBD_ROLE_PRIMARY &&
-	     !test_bit(DRBD_CONN_RECONNECT, &pd->conn->flags))) {
-		if (pd->uuids.dirty_bits)
-			dev->synced &= ~drbd_node_mask(node);
-	} else if (!pd->resync.recheck.differs &&
-		   drbd_follow_same_primary(&env, node, DRBD_D_UP_TO_DATE)) {
-		drbd_bm_mark_obsolete(dev, drbd_node_mask(node));
-		/* Or the next write would set a bit before the retry. */
-		if (!dev->left_out)
-			dev->forgotten &= ~drbd_node_mask(node);
-	} else if (dev->synced & drbd_node_mask(node) &&
-		   drbd_uuid_stable(&env) && drbd_peer_outlived_us(pd, &env)) {
-		dev->synced &= ~drbd_node_mask(node);
-		dev->crash_owed |= drbd_node_mask(node);
-	}
+	drbd_maybe_withdraw_claim(pd, &env);
 	return flags != drbd_volume_uuid_flags(pd);
 }
 

@@ -84,6 +84,46 @@ static bool absent_disk_may_have_uuid(const struct drbd_uuid_peer *peer,
 	       drbd_uuid_equal(peer->uuids->current_uuid, exposed);
 }
 
+/* Does the state of the disk of peer @n call for a new UUID? */
+static bool peer_needs_rotation(const struct drbd_uuids *ids,
+				const struct drbd_uuid_env *env,
+				const struct drbd_exposed_uuid *exposed, int n)
+{
+	bool newest = drbd_uuid_equal(exposed->newest, ids->exposed);
+	const struct drbd_uuid_peer *peer = &env->peer[n];
+
+	/* It has declined our last UUID, and is UpToDate again. */
+	if (newest && drbd_uuid_connected(peer) && peer->uuids &&
+	    peer->disk == DRBD_D_UP_TO_DATE &&
+	    !drbd_peer_has_uuid(peer->uuids, ids->exposed))
+		return true;
+	if (absent_disk_may_have_uuid(peer, ids->exposed))
+		return true;
+	/* It may have got the UUID from another Primary since. */
+	if (!newest && !peer->no_bitmap && !drbd_uuid_connected(peer) &&
+	    drbd_uuid_authoritative(env))
+		return true;
+	/*
+	 * A disk can fail while its Primary stores a new UUID. It may
+	 * have that UUID, although the others list it as left behind.
+	 * Our own newest one is only safe if it was not meant for it.
+	 */
+	if ((!newest || exposed->newest_nodes & drbd_node_mask(n)) &&
+	    !peer->no_bitmap && drbd_uuid_connected(peer) &&
+	    peer->disk < DRBD_D_NEGOTIATING && exposed->followed)
+		return true;
+	/*
+	 * It gets no writes, but our last UUID was meant for it. If its
+	 * resync ended before that arrived, it is UpToDate and has it.
+	 */
+	if (newest && exposed->newest_nodes & drbd_node_mask(n) &&
+	    drbd_uuid_connected(peer) &&
+	    (peer->disk == DRBD_D_OUTDATED ||
+	     peer->disk == DRBD_D_CONSISTENT))
+		return true;
+	return false;
+}
+
 /*
  * Must a diskless Primary perform a pending UUID rotation? Not for the peers
  * that the last one left behind. The current UUID in @ids is that of its
@@ -106,34 +146,7 @@ bool drbd_diskless_must_rotate(const struct drbd_uuids *ids,
 
 		if (!peer->configured || absent & drbd_node_mask(n))
 			continue;
-		/* It has declined our last UUID, and is UpToDate again. */
-		if (newest && drbd_uuid_connected(peer) && peer->uuids &&
-		    peer->disk == DRBD_D_UP_TO_DATE &&
-		    !drbd_peer_has_uuid(peer->uuids, ids->exposed))
-			return true;
-		if (absent_disk_may_have_uuid(peer, ids->exposed))
-			return true;
-		/* It may have got the UUID from another Primary since. */
-		if (!newest && !peer->no_bitmap && !drbd_uuid_connected(peer) &&
-		    drbd_uuid_authoritative(env))
-			return true;
-		/*
-		 * A disk can fail while its Primary stores a new UUID. It may
-		 * have that UUID, although the others list it as left behind.
-		 * Our own newest one is only safe if it was not meant for it.
-		 */
-		if ((!newest || exposed->newest_nodes & drbd_node_mask(n)) &&
-		    !peer->no_bitmap && drbd_uuid_connected(peer) &&
-		    peer->disk < DRBD_D_NEGOTIATING && exposed->followed)
-			return true;
-		/*
-		 * It gets no writes, but our last UUID was meant for it. If its
-		 * resync ended before that arrived, it is UpToDate and has it.
-		 */
-		if (newest && exposed->newest_nodes & drbd_node_mask(n) &&
-		    drbd_uuid_connected(peer) &&
-		    (peer->disk == DRBD_D_OUTDATED ||
-		     peer->disk == DRBD_D_CONSISTENT))
+		if (peer_needs_rotation(ids, env, exposed, n))
 			return true;
 		if (drbd_uuid_connected(peer) && peer->proto >= 110 &&
 		    peer->uuids && peer->disk == DRBD_D_UP_TO_DATE &&

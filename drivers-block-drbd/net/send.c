@@ -530,6 +530,77 @@ bool drbd_mirror_outranks(struct drbd_peer_device *pd)
 	       drbd_oos_from_writes(dev, pd->conn->node_id);
 }
 
+/* Do we ask this peer to overwrite our data? */
+static bool discards_own_data(struct drbd_peer_device *pd,
+			      const struct drbd_state_dev *sd, bool connecting,
+			      bool attach)
+{
+	struct drbd_connection *conn = pd->conn;
+	struct drbd_device *dev = pd->dev;
+	/* discard-my-data is not meant for data that has arrived since. */
+	bool replaced = pd->discard_uuid &&
+			sd->old.disk > DRBD_D_INCONSISTENT &&
+			!drbd_uuid_equal(pd->discard_uuid,
+					 dev->uuids.current_uuid);
+
+	if (test_bit(DRBD_CONN_DISCARD_MY_DATA, &conn->flags) && !replaced)
+		return true;
+	if (connecting && dev->discarded_for & drbd_node_mask(conn->node_id) &&
+	    drbd_uuid_equal(dev->discarded, dev->uuids.current_uuid))
+		return true;
+	return attach && sd->old.disk == DRBD_D_NEGOTIATING &&
+	       dev->discard_my_data;
+}
+
+/*
+ * An attaching Outdated disk may ask for a resync that undoes a failed write,
+ * or the last ones of a lost Primary: an UpToDate peer wins by its disk state,
+ * and becomes the source.
+ */
+static bool peer_can_undo_writes(struct drbd_peer_device *pd)
+{
+	u64 nodes = pd->dev->write_failed | pd->dev->orphaned;
+
+	return nodes & drbd_node_mask(pd->conn->node_id) &&
+	       pd->conn->link.version >= 119 &&
+	       pd->state.disk == DRBD_D_UP_TO_DATE;
+}
+
+/*
+ * With protocols A and B, CRASHED_PRIMARY makes us the source whatever the disk
+ * states are. So a disk that was not UpToDate, or that comes too late, sends
+ * PRIMARY_LOST_QUORUM instead, which a better disk state overrides.
+ */
+static bool crash_yields(struct drbd_peer_device *pd,
+			 const struct drbd_state_dev *sd, bool handshake,
+			 bool too_late)
+{
+	if (!handshake && pd->state.disk > DRBD_D_NEGOTIATING)
+		return false;
+	if (!too_late && sd->md_flags & DRBD_MDF_WAS_UP_TO_DATE)
+		return false;
+	return drbd_crash_outranks_disks(pd->conn);
+}
+
+/* The flags for @own, adapted to the protocol version of the peer */
+static u64 uuid_flags_for_version(struct drbd_peer_device *pd,
+				  const struct drbd_uuid_flag_input *own)
+{
+	u64 flags = drbd_uuid_own_flags(own);
+
+	/* In protocol 118, these flags win even against a better disk. */
+	if (pd->conn->link.version == 118 && own->inconsistent)
+		flags &= ~(DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM |
+			   DRBD_UUID_FLAG_RECONNECT);
+	if (drbd_conn_is_84(pd->conn)) {
+		/* The only way to get a resync from 8.4 in one generation. */
+		if (flags & DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM)
+			flags |= DRBD_UUID_FLAG_CRASHED_PRIMARY;
+		flags &= DRBD_UUID_FLAGS_84;
+	}
+	return flags;
+}
+
 /*
  * The DRBD_UUID_FLAG_* for this peer that follow from the state, except STABLE
  * and SYNC_TARGET, which drbd_uuid_build_packet() adds.
@@ -556,15 +627,7 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 	 */
 	bool outdated = attach && sd->old.disk == DRBD_D_NEGOTIATING &&
 			!(sd->md_flags & DRBD_MDF_WAS_UP_TO_DATE);
-	/*
-	 * It may send them to get a resync that undoes a failed write, or the
-	 * last ones of a lost Primary: an UpToDate peer wins by its disk state,
-	 * and becomes the source.
-	 */
-	bool may_claim = !outdated ||
-			 ((dev->write_failed | dev->orphaned) & peer &&
-			  conn->link.version >= 119 &&
-			  pd->state.disk == DRBD_D_UP_TO_DATE);
+	bool may_claim = !outdated || peer_can_undo_writes(pd);
 	bool mirror = (connecting || (attach && !(dev->write_failed & peer))) &&
 		      !pd->mirror_yields && drbd_mirror_outranks(pd);
 	bool crashed = mirror || drbd_owes_crash_resync(pd, connecting);
@@ -572,29 +635,10 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 	bool in_use = sd->old.disk == DRBD_D_NEGOTIATING &&
 		      pd->state.disk == DRBD_D_UP_TO_DATE &&
 		      (st->s.weak || (!mirror && !drbd_device_is_stable(dev)));
-	/*
-	 * With protocols A and B, CRASHED_PRIMARY makes us the source whatever
-	 * the disk states are. So a disk that was not UpToDate, or that comes
-	 * too late, sends PRIMARY_LOST_QUORUM instead, which a better disk
-	 * state overrides.
-	 */
 	bool yields = crashed &&
-		      (connecting || attach ||
-		       pd->state.disk <= DRBD_D_NEGOTIATING) &&
-		      (in_use || !(sd->md_flags & DRBD_MDF_WAS_UP_TO_DATE)) &&
-		      drbd_crash_outranks_disks(conn);
-	/* discard-my-data is not meant for data that has arrived since. */
-	bool replaced = pd->discard_uuid && sd->old.disk > DRBD_D_INCONSISTENT &&
-			!drbd_uuid_equal(pd->discard_uuid,
-					 dev->uuids.current_uuid);
+		      crash_yields(pd, sd, connecting || attach, in_use);
 	const struct drbd_uuid_flag_input own = {
-		.discard = (test_bit(DRBD_CONN_DISCARD_MY_DATA, &conn->flags) &&
-			    !replaced) ||
-			   (connecting && dev->discarded_for & peer &&
-			    drbd_uuid_equal(dev->discarded,
-					    dev->uuids.current_uuid)) ||
-			   (attach && sd->old.disk == DRBD_D_NEGOTIATING &&
-			    dev->discard_my_data),
+		.discard = discards_own_data(pd, sd, connecting, attach),
 		.inconsistent = !(sd->md_flags & DRBD_MDF_CONSISTENT),
 		.crashed = crashed && !yields,
 		.lost_quorum = sd->old.primary_lost_quorum,
@@ -611,20 +655,9 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 		.synced = dev->synced & peer && !pd->no_claim,
 		.settled = dev->settled & peer || yields,
 	};
-	u64 flags = drbd_uuid_own_flags(&own);
 
 	lockdep_assert_held(&dev->res->st.lock);
-
-	/* In protocol 118, these flags win even against a better disk. */
-	if (pd->conn->link.version == 118 && own.inconsistent)
-		flags &= ~(DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM |
-			   DRBD_UUID_FLAG_RECONNECT);
-	if (!drbd_conn_is_84(pd->conn))
-		return flags;
-	/* The only way to get a resync from 8.4 within one data generation. */
-	if (flags & DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM)
-		flags |= DRBD_UUID_FLAG_CRASHED_PRIMARY;
-	return flags & DRBD_UUID_FLAGS_84;
+	return uuid_flags_for_version(pd, &own);
 }
 
 /*
