@@ -400,10 +400,11 @@ static void request_no_bitmap_test(struct kunit *test)
 
 static void request_oos_event_test(struct kunit *test)
 {
-	KUNIT_EXPECT_EQ(test, drbd_request_oos_event(DRBD_R_AHEAD, true), EV(READY));
-	KUNIT_EXPECT_EQ(test, drbd_request_oos_event(DRBD_R_AHEAD, false), EV(OUT_OF_SYNC_SKIP));
+	KUNIT_EXPECT_EQ(test, drbd_request_oos_event(DRBD_R_OFF, true), EV(READY));
+	KUNIT_EXPECT_EQ(test, drbd_request_oos_event(DRBD_R_OFF, false), EV(OUT_OF_SYNC_SKIP));
 
 	/* the target's bit may be gone while this node still has its own */
+	KUNIT_EXPECT_EQ(test, drbd_request_oos_event(DRBD_R_AHEAD, false), EV(READY));
 	KUNIT_EXPECT_EQ(test, drbd_request_oos_event(DRBD_R_ESTABLISHED, false), EV(READY));
 	KUNIT_EXPECT_EQ(test, drbd_request_oos_event(DRBD_R_WF_BITMAP_S, false), EV(READY));
 	KUNIT_EXPECT_EQ(test, drbd_request_oos_event(DRBD_R_SYNC_SOURCE, false), EV(READY));

@@ -1226,8 +1226,10 @@ static void handshake_garbage_test(struct kunit *test)
 	}
 	for (i = 0; i <= DISC; i++)
 		KUNIT_EXPECT_GT_MSG(test, outcomes[i], 0, "outcome %d", i);
+	/* A handshake never clears a bitmap. */
 	for (i = 0; i < ARRAY_SIZE(ops); i++)
-		KUNIT_EXPECT_GT_MSG(test, ops[i], 0, "bitmap operation %d", i);
+		KUNIT_EXPECT_EQ_MSG(test, ops[i] > 0, i != DRBD_BITMAP_CLEAR,
+				    "bitmap operation %d", i);
 }
 
 /* UUIDs for handshake_both_sides_test(), which draws all other input */

@@ -389,8 +389,7 @@ static bool drbd_compare_change_state(struct drbd_peer_device *pd,
 	struct drbd_change chg;
 	int d;
 
-	/* A reader has no veto: the source starts without asking us. */
-	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY | DRBD_CHG_IGN_OPENERS);
+	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "compare-uuids";
 	d = drbd_states_dev(st, dev->volume);
 	sp = drbd_pd_state(pd);

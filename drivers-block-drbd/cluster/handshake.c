@@ -869,6 +869,71 @@ static void drbd_handshake_reverted(struct drbd_peer_device *pd)
 	drbd_md_sync(dev);
 }
 
+/* Record the peer's @state, and return the state of the local disk. */
+static enum drbd_disk drbd_handshake_record(struct drbd_peer_device *pd,
+					    const struct drbd_wire_state *state)
+{
+	const struct drbd_state_dev *sd;
+
+	guard(spinlock_irq)(&pd->conn->res->st.lock);
+	sd = drbd_req_state(pd->dev);
+	pd->state = *state;
+	pd->last_conn = state->conn;
+	pd->hs_disk = state->disk;
+	return sd ? sd->old.disk : DRBD_D_DISKLESS;
+}
+
+/* Store @r in pd->hs, as a retry if the nodes must not connect yet. */
+static void drbd_handshake_store_result(struct drbd_peer_device *pd,
+					struct drbd_handshake_result *r)
+{
+	struct drbd_connection *conn = pd->conn;
+
+	spin_lock_irq(&conn->res->st.lock);
+	if ((r->outcome == DRBD_OUTCOME_CONNECT ||
+	     r->outcome == DRBD_OUTCOME_RETRY) &&
+	    drbd_primary_replaced(pd, r->repl)) {
+		if (!drbd_handshake_log_suppressed(conn))
+			drbd_warn(pd, "peer has newer data; demote this node to connect\n");
+		r->outcome = DRBD_OUTCOME_RETRY;
+	}
+	if (pd->hs_uuids)
+		pd->hs = *r;
+	spin_unlock_irq(&conn->res->st.lock);
+	if (r->outcome == DRBD_OUTCOME_CONNECT && drbd_new_uuid_in_transit(pd))
+		pd->hs.outcome = DRBD_OUTCOME_RETRY;
+	if (r->outcome == DRBD_OUTCOME_CONNECT && drbd_peer_lagged(pd)) {
+		if (!drbd_handshake_log_suppressed(conn))
+			drbd_warn(pd, "may lack completed writes; waiting for another disk\n");
+		pd->hs.outcome = DRBD_OUTCOME_RETRY;
+	}
+}
+
+/* Merge the outcome for this volume into that of the connection. */
+static int drbd_handshake_volume_done(struct drbd_peer_device *pd)
+{
+	struct drbd_connection *conn = pd->conn;
+	struct drbd_resource *res = conn->res;
+
+	mutex_lock(&res->cluster.mutex);
+	/* If the connect was aborted, the next one must not use this result. */
+	if (!pd->hs_uuids) {
+		mutex_unlock(&res->cluster.mutex);
+		return 0;
+	}
+	pd->hs_state = true;
+	conn->hs.retry |= pd->hs.outcome == DRBD_OUTCOME_RETRY;
+	conn->hs.disconnect |= pd->hs.outcome == DRBD_OUTCOME_DISCONNECT;
+	conn->hs.complete = drbd_handshake_complete(conn);
+	if (conn->hs.complete && !conn->hs.retry && !conn->hs.disconnect)
+		drbd_handshake_validate_state(conn);
+	mutex_unlock(&res->cluster.mutex);
+	if (drbd_conn_is_84(conn))
+		return conn->hs.complete ? drbd_handshake_commit_84(conn) : 0;
+	drbd_cluster_handshake_progress(conn);
+	return 0;
+}
+
 /* Handle the peer's first P_STATE of this handshake. */
 static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 					const struct drbd_wire_state *state)
@@ -879,7 +944,6 @@ static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 		.outcome = DRBD_OUTCOME_CONNECT,
 		.repl = DRBD_R_ESTABLISHED,
 	};
-	const struct drbd_state_dev *sd;
 	enum drbd_disk disk;
 	bool relabel = false;
 	int err;
@@ -892,13 +956,7 @@ static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 	err = drbd_sizes_handshake(pd, state);
 	if (err)
 		return err;
-	spin_lock_irq(&res->st.lock);
-	sd = drbd_req_state(pd->dev);
-	disk = sd ? sd->old.disk : DRBD_D_DISKLESS;
-	pd->state = *state;
-	pd->last_conn = state->conn;
-	pd->hs_disk = state->disk;
-	spin_unlock_irq(&res->st.lock);
+	disk = drbd_handshake_record(pd, state);
 	if (disk >= DRBD_D_NEGOTIATING && state->disk >= DRBD_D_NEGOTIATING)
 		drbd_handshake_compare(pd, false, &r);
 	else if (drbd_handshake_is_dry_run(conn))
@@ -908,24 +966,7 @@ static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 					    state->disk))
 		relabel = drbd_compare_exposed(pd);
 	/* Even after an abort, go on: the UUID fix in @r has been applied. */
-	spin_lock_irq(&res->st.lock);
-	if ((r.outcome == DRBD_OUTCOME_CONNECT ||
-	     r.outcome == DRBD_OUTCOME_RETRY) &&
-	    drbd_primary_replaced(pd, r.repl)) {
-		if (!drbd_handshake_log_suppressed(conn))
-			drbd_warn(pd, "peer has newer data; demote this node to connect\n");
-		r.outcome = DRBD_OUTCOME_RETRY;
-	}
-	if (pd->hs_uuids)
-		pd->hs = r;
-	spin_unlock_irq(&res->st.lock);
-	if (r.outcome == DRBD_OUTCOME_CONNECT && drbd_new_uuid_in_transit(pd))
-		pd->hs.outcome = DRBD_OUTCOME_RETRY;
-	if (r.outcome == DRBD_OUTCOME_CONNECT && drbd_peer_lagged(pd)) {
-		if (!drbd_handshake_log_suppressed(conn))
-			drbd_warn(pd, "may lack completed writes; waiting for another disk\n");
-		pd->hs.outcome = DRBD_OUTCOME_RETRY;
-	}
+	drbd_handshake_store_result(pd, &r);
 	pd->hs_outdate = drbd_outdated_by_peer(pd);
 	if (r.outdate)
 		drbd_outdate_disk(pd->dev, "peer-uuids");
@@ -948,23 +989,7 @@ static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 		pd->hs.outcome = DRBD_OUTCOME_RETRY;
 	drbd_predict_peer_disk(pd);
 	pd->missed = DRBD_MISSED_NONE;
-	mutex_lock(&res->cluster.mutex);
-	/* If the connect was aborted, the next one must not use this result. */
-	if (!pd->hs_uuids) {
-		mutex_unlock(&res->cluster.mutex);
-		return 0;
-	}
-	pd->hs_state = true;
-	conn->hs.retry |= pd->hs.outcome == DRBD_OUTCOME_RETRY;
-	conn->hs.disconnect |= pd->hs.outcome == DRBD_OUTCOME_DISCONNECT;
-	conn->hs.complete = drbd_handshake_complete(conn);
-	if (conn->hs.complete && !conn->hs.retry && !conn->hs.disconnect)
-		drbd_handshake_validate_state(conn);
-	mutex_unlock(&res->cluster.mutex);
-	if (drbd_conn_is_84(conn))
-		return conn->hs.complete ? drbd_handshake_commit_84(conn) : 0;
-	drbd_cluster_handshake_progress(conn);
-	return 0;
+	return drbd_handshake_volume_done(pd);
 }
 
 /* Derive the replication state from a P_STATE received while Connected. */
@@ -1114,37 +1139,43 @@ drbd_reconnect_if_needed_for_resume(struct drbd_peer_device *pd,
 	}
 }
 
-static int drbd_receive_state_connected(struct drbd_peer_device *pd,
-					const struct drbd_wire_state *state)
-{
-	struct drbd_connection *conn = pd->conn;
-	struct drbd_states *st = &conn->res->st;
-	unsigned int flags = DRBD_CHG_LOCAL_ONLY;
-	u8 last = pd->last_conn, last_disk = pd->state.disk;
-	enum drbd_disk own, disk;
-	enum drbd_repl before, repl;
-	struct drbd_state_pd *sp;
-	struct drbd_change chg;
-	enum drbd_rv rv;
-	int c, d, err;
-	s8 neg = DRBD_NEG_PENDING;
-	bool stale, missed, superseded;
+/* What we knew when a P_STATE arrived, and what we derive from it. */
+struct drbd_peer_report {
+	enum drbd_disk own;	/* the local disk state on arrival */
+	enum drbd_repl before;	/* the replication state on arrival */
+	enum drbd_repl repl;	/* the replication state to change to */
+	enum drbd_disk disk;	/* see drbd_effective_peer_disk() */
+	unsigned int flags;	/* DRBD_CHG_* to begin the change with */
+	u8 last, last_disk;	/* conn and disk of the previous P_STATE */
+	s8 neg;			/* the result for a Negotiating local disk */
+	bool stale;		/* see drbd_attached_disk_is_stale() */
+	bool missed;		/* see drbd_uuid_comparison_missed() */
+	bool superseded;	/* see drbd_reported_superseded() */
+};
 
-	spin_lock_irq(&st->lock);
+/* Record @state and start to fill in @rep. Return false if @pd is gone. */
+static bool drbd_peer_state_record(struct drbd_peer_device *pd,
+				   const struct drbd_wire_state *state,
+				   struct drbd_peer_report *rep)
+{
+	struct drbd_state_pd *sp;
+
+	guard(spinlock_irq)(&pd->conn->res->st.lock);
 	sp = drbd_pd_state(pd);
-	if (!sp) {
-		spin_unlock_irq(&st->lock);
-		return 0;
-	}
-	own = drbd_req_state(pd->dev)->old.disk;
-	before = sp->old.repl;
-	repl = sp->old.repl == DRBD_R_OFF ? DRBD_R_ESTABLISHED : sp->old.repl;
+	if (!sp)
+		return false;
+	rep->own = drbd_req_state(pd->dev)->old.disk;
+	rep->before = sp->old.repl;
+	rep->repl = rep->before;
+	if (rep->repl == DRBD_R_OFF)
+		rep->repl = DRBD_R_ESTABLISHED;
 	/* Quorum depends on the peer's last P_STATE, which is not in st->s. */
-	if ((own < DRBD_D_NEGOTIATING && pd->quorate != state->quorum) ||
-	    (last < DRBD_R_ESTABLISHED && !drbd_req_state(pd->dev)->old.quorum))
-		flags = DRBD_CHG_HARD | DRBD_CHG_FORCE_RECALC;
-	superseded = drbd_reported_superseded(pd, state);
-	if (superseded)
+	if ((rep->own < DRBD_D_NEGOTIATING && pd->quorate != state->quorum) ||
+	    (rep->last < DRBD_R_ESTABLISHED &&
+	     !drbd_req_state(pd->dev)->old.quorum))
+		rep->flags = DRBD_CHG_HARD | DRBD_CHG_FORCE_RECALC;
+	rep->superseded = drbd_reported_superseded(pd, state);
+	if (rep->superseded)
 		pd->dev->seen_by_peer = pd->uuids.current_uuid;
 	pd->state = *state;
 	pd->quorate = state->quorum;
@@ -1155,53 +1186,43 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 	/* Requests may wait for this P_STATE; see drbd_target_unaware(). */
 	pd->dev->io.valid = false;
 	drbd_req_kick_waiting(pd->dev);
-	missed = drbd_uuid_comparison_missed(pd, before);
-	spin_unlock_irq(&st->lock);
-	if (superseded)
-		drbd_outdate_if_behind(pd->dev);
-	if (missed)
-		drbd_outdate_older_disk(pd);
-	if (missed || drbd_resync_both_are_source(before, state->conn)) {
-		drbd_warn(pd, "disks must be compared; reconnecting\n");
-		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
-		return 0;
-	}
-	if (own >= DRBD_D_INCONSISTENT &&
-	    drbd_resync_peer_reports_end(pd, last, state, &err))
-		return err;
-	drbd_answer_new_volume(pd, before, last, state->conn);
-	if (state->conn == DRBD_R_AHEAD)
-		repl = DRBD_R_BEHIND;
-	else
-		repl = drbd_repl_from_peer_state(pd, own, repl, state, &neg);
-	if (last_disk <= DRBD_D_NEGOTIATING && drbd_peer_lagged(pd)) {
-		drbd_warn(pd, "may lack completed writes; reconnecting\n");
-		return -EAGAIN;
-	}
-	/* The peer is not told of a refusal, and its bitmap would override it. */
-	if (pd->attach_refused && last_disk == DRBD_D_NEGOTIATING &&
-	    state->conn == DRBD_R_WF_BITMAP_S && repl == DRBD_R_ESTABLISHED) {
-		drbd_warn(pd, "cannot resync from the attached disk; reconnecting\n");
-		return -EAGAIN;
-	}
+	rep->missed = drbd_uuid_comparison_missed(pd, rep->before);
+	return true;
+}
 
-	drbd_change_begin(&chg, st, flags);
-	chg.cause = "peer-state";
-	c = drbd_states_conn(st, conn->node_id);
-	d = drbd_states_dev(st, pd->dev->volume);
-	if (c < 0 || d < 0 || st->s.conn[c].old.cstate != DRBD_C_CONNECTED) {
-		drbd_change_cancel(&chg);
-		return 0;
-	}
-	sp = drbd_state_pd(&st->s, d, c);
-	if (drbd_uuid_comparison_missed(pd, before)) {
-		drbd_change_cancel(&chg);
-		drbd_warn(pd, "disks must be compared; reconnecting\n");
-		return -EAGAIN;
-	}
-	disk = drbd_effective_peer_disk(pd, d, c, state, last);
+static bool drbd_attached_disk_is_stale(struct drbd_peer_device *pd,
+					const struct drbd_wire_state *state,
+					const struct drbd_peer_report *rep,
+					int d, int c)
+{
+	const struct drbd_state_vector *s = &pd->conn->res->st.s;
+	const struct drbd_state_pd *sp = drbd_state_pd(s, d, c);
+	bool stale;
+
+	/* Has it attached a disk that lacks writes of this diskless Primary? */
+	stale = s->old.role == DRBD_ROLE_PRIMARY &&
+		s->dev[d].old.disk == DRBD_D_DISKLESS && sp->lags &&
+		sp->old.disk == DRBD_D_DISKLESS &&
+		sp->new.disk == DRBD_D_CONSISTENT;
+	stale |= rep->own == DRBD_D_DISKLESS &&
+		 rep->last_disk < DRBD_D_INCONSISTENT &&
+		 state->disk > DRBD_D_OUTDATED && drbd_peer_superseded(pd);
+	return stale;
+}
+
+/* Set the new state of an open change, and return its DRBD_CHG_* flags. */
+static unsigned int drbd_peer_state_set(struct drbd_peer_device *pd,
+					const struct drbd_wire_state *state,
+					struct drbd_peer_report *rep,
+					int d, int c)
+{
+	struct drbd_states *st = &pd->conn->res->st;
+	struct drbd_state_pd *sp = drbd_state_pd(&st->s, d, c);
+	unsigned int flags = rep->flags;
+	enum drbd_disk disk = rep->disk;
+
 	/* This report may have crossed the UUIDs that skip the initial sync. */
-	if (last_disk == DRBD_D_INCONSISTENT && disk == last_disk &&
+	if (rep->last_disk == DRBD_D_INCONSISTENT && disk == rep->last_disk &&
 	    sp->old.disk == DRBD_D_UP_TO_DATE)
 		sp->old.replication_early = true;
 	/*
@@ -1216,66 +1237,150 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 	if (st->s.dev[d].new.disk == DRBD_D_CONSISTENT &&
 	    drbd_outdated_by_primary(pd)) {
 		st->s.dev[d].new.disk = DRBD_D_OUTDATED;
-		chg.flags |= DRBD_CHG_HARD;
+		flags |= DRBD_CHG_HARD;
 	}
 	if (st->s.dev[d].old.disk == DRBD_D_NEGOTIATING &&
-	    before != DRBD_R_OFF) {
-		if (neg != DRBD_NEG_PENDING)
-			sp->new.neg = neg;
-		chg.flags |= DRBD_CHG_FORCE_RECALC;
-	} else if (repl != before) {
+	    rep->before != DRBD_R_OFF) {
+		if (rep->neg != DRBD_NEG_PENDING)
+			sp->new.neg = rep->neg;
+		flags |= DRBD_CHG_FORCE_RECALC;
+	} else if (rep->repl != rep->before) {
 		/* Don't revert a resync that started or ended meanwhile. */
-		sp->new.repl = repl;
+		sp->new.repl = rep->repl;
 	}
 	st->s.conn[c].new.peer_role = state->role;
 	if (state->disk != DRBD_D_NEGOTIATING)
 		sp->new.disk = disk;
-	/* Has it attached a disk that lacks writes of this diskless Primary? */
-	stale = st->s.old.role == DRBD_ROLE_PRIMARY &&
-		st->s.dev[d].old.disk == DRBD_D_DISKLESS && sp->lags &&
-		sp->old.disk == DRBD_D_DISKLESS &&
-		sp->new.disk == DRBD_D_CONSISTENT;
-	stale |= own == DRBD_D_DISKLESS && last_disk < DRBD_D_INCONSISTENT &&
-		 state->disk > DRBD_D_OUTDATED && drbd_peer_superseded(pd);
-	if (stale)
+	rep->stale = drbd_attached_disk_is_stale(pd, state, rep, d, c);
+	if (rep->stale)
 		sp->new.disk = DRBD_D_OUTDATED;
 	sp->new.resync_susp_peer = state->aftr_isp || state->user_isp;
-	if (sp->old.repl < DRBD_R_ESTABLISHED && repl >= DRBD_R_ESTABLISHED)
-		chg.flags = DRBD_CHG_HARD | (chg.flags & DRBD_CHG_FORCE_RECALC);
+	if (sp->old.repl < DRBD_R_ESTABLISHED &&
+	    rep->repl >= DRBD_R_ESTABLISHED)
+		flags = DRBD_CHG_HARD | (flags & DRBD_CHG_FORCE_RECALC);
 	/* A degraded peer disk is a fact; it cannot be refused. */
 	if (disk < sp->old.disk)
-		chg.flags |= DRBD_CHG_HARD;
-	rv = drbd_change_end(&chg);
-	if (rv < DRBD_SS_SUCCESS) {
-		drbd_err(pd, "peer state refused: %s%s%s\n", drbd_rv_text(rv),
-			 chg.why.text[0] ? ": " : "", chg.why.text);
-		return -ECONNREFUSED;
-	}
-	if (stale)
+		flags |= DRBD_CHG_HARD;
+	return flags;
+}
+
+/* Act on the state change that @state has caused, which ended with @rv. */
+static void drbd_peer_state_applied(struct drbd_peer_device *pd,
+				    const struct drbd_wire_state *state,
+				    const struct drbd_peer_report *rep,
+				    enum drbd_rv rv)
+{
+	struct drbd_states *st = &pd->conn->res->st;
+	enum drbd_disk disk = rep->disk;
+
+	if (rep->stale)
 		drbd_send_current_state(pd);
 	if (disk < DRBD_D_UP_TO_DATE)
 		drbd_abort_weak_resyncs(pd->dev, 0);
-	else if (own == DRBD_D_DISKLESS && last_disk < disk && pd->uuids_valid)
+	else if (rep->own == DRBD_D_DISKLESS && rep->last_disk < disk &&
+		 pd->uuids_valid)
 		drbd_uuids_reevaluate_state(pd, false);
 	/* A disk that still negotiates may become UpToDate by itself. */
 	if (state->disk != DRBD_D_NEGOTIATING)
-		drbd_reconnect_if_needed_for_resume(pd, last_disk, disk);
+		drbd_reconnect_if_needed_for_resume(pd, rep->last_disk, disk);
 	drbd_md_sync(pd->dev);
-	if (before == DRBD_R_BEHIND && drbd_repl_is_source(state->conn)) {
+	if (rep->before == DRBD_R_BEHIND && drbd_repl_is_source(state->conn)) {
 		spin_lock_irq(&st->lock);
 		drbd_resync_start_direct(pd, true, 0);
 		pd->resync.starting = true;
 		spin_unlock_irq(&st->lock);
 	}
 	/* After a forced promotion, the peer has consider_resync set too. */
-	if ((repl == DRBD_R_WF_BITMAP_S || repl == DRBD_R_WF_BITMAP_T) &&
-	    before != repl && rv != DRBD_SS_NOTHING_TO_DO &&
-	    own != DRBD_D_NEGOTIATING && state->disk != DRBD_D_NEGOTIATING &&
+	if ((rep->repl == DRBD_R_WF_BITMAP_S ||
+	     rep->repl == DRBD_R_WF_BITMAP_T) &&
+	    rep->before != rep->repl && rv != DRBD_SS_NOTHING_TO_DO &&
+	    rep->own != DRBD_D_NEGOTIATING &&
+	    state->disk != DRBD_D_NEGOTIATING &&
 	    state->conn == DRBD_R_ESTABLISHED) {
 		drbd_send_uuids(pd, 0);
 		drbd_send_current_state(pd);
 	}
+}
+
+static int drbd_peer_state_apply(struct drbd_peer_device *pd,
+				 const struct drbd_wire_state *state,
+				 struct drbd_peer_report *rep)
+{
+	struct drbd_connection *conn = pd->conn;
+	struct drbd_states *st = &conn->res->st;
+	struct drbd_change chg;
+	enum drbd_rv rv;
+	int c, d;
+
+	drbd_change_begin(&chg, st, rep->flags);
+	chg.cause = "peer-state";
+	c = drbd_states_conn(st, conn->node_id);
+	d = drbd_states_dev(st, pd->dev->volume);
+	if (c < 0 || d < 0 || st->s.conn[c].old.cstate != DRBD_C_CONNECTED) {
+		drbd_change_cancel(&chg);
+		return 0;
+	}
+	if (drbd_uuid_comparison_missed(pd, rep->before)) {
+		drbd_change_cancel(&chg);
+		drbd_warn(pd, "disks must be compared; reconnecting\n");
+		return -EAGAIN;
+	}
+	rep->disk = drbd_effective_peer_disk(pd, d, c, state, rep->last);
+	chg.flags = drbd_peer_state_set(pd, state, rep, d, c);
+	rv = drbd_change_end(&chg);
+	if (rv < DRBD_SS_SUCCESS) {
+		drbd_err(pd, "peer state refused: %s%s%s\n", drbd_rv_text(rv),
+			 chg.why.text[0] ? ": " : "", chg.why.text);
+		return -ECONNREFUSED;
+	}
+	drbd_peer_state_applied(pd, state, rep, rv);
 	return 0;
+}
+
+static int drbd_receive_state_connected(struct drbd_peer_device *pd,
+					const struct drbd_wire_state *state)
+{
+	struct drbd_peer_report rep = {
+		.flags = DRBD_CHG_LOCAL_ONLY,
+		.last = pd->last_conn,
+		.last_disk = pd->state.disk,
+		.neg = DRBD_NEG_PENDING,
+	};
+	int err;
+
+	if (!drbd_peer_state_record(pd, state, &rep))
+		return 0;
+	if (rep.superseded)
+		drbd_outdate_if_behind(pd->dev);
+	if (rep.missed)
+		drbd_outdate_older_disk(pd);
+	if (rep.missed ||
+	    drbd_resync_both_are_source(rep.before, state->conn)) {
+		drbd_warn(pd, "disks must be compared; reconnecting\n");
+		drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
+		return 0;
+	}
+	if (rep.own >= DRBD_D_INCONSISTENT &&
+	    drbd_resync_peer_reports_end(pd, rep.last, state, &err))
+		return err;
+	drbd_answer_new_volume(pd, rep.before, rep.last, state->conn);
+	if (state->conn == DRBD_R_AHEAD)
+		rep.repl = DRBD_R_BEHIND;
+	else
+		rep.repl = drbd_repl_from_peer_state(pd, rep.own, rep.repl,
+						     state, &rep.neg);
+	if (rep.last_disk <= DRBD_D_NEGOTIATING && drbd_peer_lagged(pd)) {
+		drbd_warn(pd, "may lack completed writes; reconnecting\n");
+		return -EAGAIN;
+	}
+	/* The peer is not told of a refusal, and its bitmap would override it. */
+	if (pd->attach_refused && rep.last_disk == DRBD_D_NEGOTIATING &&
+	    state->conn == DRBD_R_WF_BITMAP_S &&
+	    rep.repl == DRBD_R_ESTABLISHED) {
+		drbd_warn(pd, "cannot resync from the attached disk; reconnecting\n");
+		return -EAGAIN;
+	}
+	return drbd_peer_state_apply(pd, state, &rep);
 }
 
 /* Until we have sent the new disk's UUIDs, the two comparisons would differ. */

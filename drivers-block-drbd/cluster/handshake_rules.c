@@ -680,8 +680,11 @@ static bool attach_needs_reconnect(const struct drbd_handshake *h,
 		return false;
 	if (!h->stable || !(h->c.view->flags & DRBD_UUID_FLAG_STABLE))
 		return false;
-	return attached_disk_may_revert(h, strategy) ||
-	       (drbd_strategy_is_source(strategy) && h->defer_resync);
+	if (attached_disk_may_revert(h, strategy))
+		return true;
+	/* Unless something prevents it, the peer may be promoted meanwhile. */
+	return drbd_strategy_is_source(strategy) && h->defer_resync &&
+	       (h->sb.quorum || h->stonith || h->disk == DRBD_D_INCONSISTENT);
 }
 
 /*
@@ -739,7 +742,7 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 		else
 			return;
 	} else if ((wait && (split || (took_over && !peer_quorate))) ||
-		   (source && h->defer_resync)) {
+		   (source && h->defer_resync && !h->attach)) {
 		r->notices |= DRBD_HS_MAYBE_UNUSED;
 	} else {
 		/* No policy may prefer unused data to completed writes. */

@@ -215,7 +215,7 @@ static int drbd_invalidate_disconnected(struct drbd_cmd *cmd,
 	unsigned int c;
 	int d;
 
-	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	drbd_change_begin(&chg, st, 0);
 	chg.cause = "invalidate";
 	chg.verbose = true;
 	d = drbd_states_dev(st, dev->volume);

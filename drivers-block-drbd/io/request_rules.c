@@ -878,7 +878,8 @@ void drbd_request_bitmap_plan(const struct drbd_request *req,
  * A peer that resyncs from us may also lack a bit that was already set here: a
  * third node's P_PEERS_IN_SYNC cleared it on both nodes, and the peer's bitmap,
  * sent earlier, set it here again. So nothing is skipped if the peer may be our
- * sync target.
+ * sync target. That includes Ahead: it begins and ends without a bitmap
+ * exchange, so the peer does not learn of the bits that were set before.
  *
  * @repl is our own state. It can be Established then: after the device has
  * grown, a peer starts to resync the new area without asking us. If our disk is
@@ -889,7 +890,7 @@ void drbd_request_bitmap_plan(const struct drbd_request *req,
 enum drbd_request_event drbd_request_oos_event(enum drbd_repl repl, bool newly)
 {
 	if (newly || repl == DRBD_R_ESTABLISHED ||
-	    repl == DRBD_R_PAUSED_SYNC_T ||
+	    repl == DRBD_R_PAUSED_SYNC_T || repl == DRBD_R_AHEAD ||
 	    repl == DRBD_R_WF_BITMAP_S || drbd_repl_is_source(repl))
 		return DRBD_REQ_EV_READY;
 	return DRBD_REQ_EV_OUT_OF_SYNC_SKIP;

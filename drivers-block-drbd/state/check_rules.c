@@ -246,10 +246,37 @@ static enum drbd_rv check_data_access(const struct check_ctx *at)
 	if (at->s->new.role == DRBD_ROLE_PRIMARY &&
 	    (at->s->old.role != DRBD_ROLE_PRIMARY || before))
 		return DRBD_SS_NO_UP_TO_DATE_DISK;
+	/* A local change follows what peers have done, and is not retried. */
 	if (at->dev->open && !at->dev->writable && before &&
-	    !at->s->new.fail_io && !(at->flags & DRBD_CHG_IGN_OPENERS))
+	    !at->s->new.fail_io && !(at->flags & DRBD_CHG_LOCAL_ONLY))
 		return DRBD_SS_NO_UP_TO_DATE_DISK;
 	return DRBD_SS_SUCCESS;
+}
+
+static bool disk_counts_less(enum drbd_disk old, enum drbd_disk new)
+{
+	return (old == DRBD_D_UP_TO_DATE && new != old) ||
+	       (old >= DRBD_D_INCONSISTENT && new < DRBD_D_INCONSISTENT);
+}
+
+/*
+ * Can this change be the reason for a loss of quorum? Any other is just the
+ * first to count a new voter, such as one that has joined a third node.
+ */
+static bool may_cost_quorum(const struct check_ctx *at)
+{
+	enum drbd_disk old = at->dev->old.disk, new = at->dev->new.disk;
+	const struct drbd_state_pd *pd;
+
+	drbd_state_for_each_pd(at->s, at->d, pd) {
+		if (disk_counts_less(pd->old.disk, pd->new.disk) ||
+		    (pd->old.repl == DRBD_R_OFF) !=
+		    (pd->new.repl == DRBD_R_OFF))
+			return true;
+	}
+	/* An attach adds the voters that only the metadata knows of. */
+	return disk_counts_less(old, new) ||
+	       (old <= DRBD_D_ATTACHING && new > old);
 }
 
 static enum drbd_rv check_quorum(const struct check_ctx *at)
@@ -258,7 +285,8 @@ static enum drbd_rv check_quorum(const struct check_ctx *at)
 	unsigned int c;
 
 	if (at->s->new.role != DRBD_ROLE_PRIMARY || at->dev->new.have_quorum ||
-	    (at->s->old.role == DRBD_ROLE_PRIMARY && !at->dev->old.have_quorum))
+	    (at->s->old.role == DRBD_ROLE_PRIMARY &&
+	     (!at->dev->old.have_quorum || !may_cost_quorum(at))))
 		return DRBD_SS_SUCCESS;
 	/* A voter that has joined other nodes is missing until it connects. */
 	for (c = 0; q->visible < q->quorum_at && c < at->s->nconn; c++) {

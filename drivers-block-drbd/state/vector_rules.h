@@ -27,14 +27,14 @@
 
 /* State change flags */
 #define DRBD_CHG_HARD			BIT(0)	/* a fact, not a request */
-#define DRBD_CHG_LOCAL_ONLY		BIT(1)	/* never cluster-wide */
+#define DRBD_CHG_LOCAL_ONLY		BIT(1)	/* ask no peer and no reader */
 #define DRBD_CHG_PREPARE		BIT(2)	/* 2PC participant: check */
 #define DRBD_CHG_PREPARED		BIT(3)	/* 2PC participant: apply */
 #define DRBD_CHG_OWN_TWOPC		BIT(4)	/* 2PC initiator: apply */
 #define DRBD_CHG_FORCE_RECALC		BIT(5)	/* proceed without a change */
 #define DRBD_CHG_IGN_OUTD		BIT(6)	/* see cancel_outdate() */
 #define DRBD_CHG_CLUSTER_WIDE		BIT(7)	/* ask peer before a resync */
-#define DRBD_CHG_IGN_OPENERS		BIT(8)	/* even if a device is open */
+#define DRBD_CHG_IGN_OPENERS		BIT(8)	/* demote while open */
 #define DRBD_CHG_FORCE_UP_TO_DATE	BIT(9)	/* forced promotion */
 #define DRBD_CHG_FORCE_QUORUM		BIT(10)	/* likewise, without quorum */
 

@@ -145,12 +145,21 @@ static void io_job(struct life *life, void *arg)
 	struct io *io = arg;
 
 	if (io->read_only) {
+		struct io again = *io;
+
 		life->peeks++;
 		bdev = sim_minor_open(minor_of(life, io->vol), BLK_OPEN_READ);
 		life->peeks--;
+		say(1, "%s/%d: read-only open returns %ld", life->name, io->vol, IS_ERR(bdev) ? PTR_ERR(bdev) : 0);
 		if (IS_ERR(bdev))
 			return;
 		transfer(io, bdev);
+		if (io->hold) {
+			for (u64 end = sim_now() + io->hold; !life->dead && sim_now() < end;)
+				sim_sleep(min(end - sim_now(), 100 * MSEC));
+			transfer(memcpy(malloc(sizeof(again)), &again, sizeof(again)), bdev);
+			say(1, "%s/%d: the reader closes", life->name, io->vol);
+		}
 		sim_minor_release(bdev);
 		return;
 	}

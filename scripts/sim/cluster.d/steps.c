@@ -975,6 +975,11 @@ static void do_peek(struct step *s)
 						.read_only = true });
 }
 
+static void do_hold(struct step *s)
+{
+	app_submit(s->node->life, &(struct io){ .vol = s->vol, .count = 128, .read_only = true, .hold = s->number[0] * MSEC });
+}
+
 static void load_thread(void *arg)
 {
 	struct step *s = arg;
@@ -1048,6 +1053,7 @@ static const struct verb verbs[] = {
 	{ "load", "## [large] [spread] [unaligned] [discard] [flush] [stream]",
 	  "so many requests, so many us apart; stream: sequential writes of 1 MiB", do_load },
 	{ "peek", "Nv##", "open read-only, read, close", do_peek },
+	{ "hold", "Nv#", "peek at the first 64 KiB, but stay for ms, and read them again; not waited for", do_hold },
 	{ "open", "Nv", "for writing, which may promote", .command = do_open },
 	{ "close", "N", "", .command = do_close },
 	{ "primary", "N [force]", "and read back the last writes", .command = do_primary },

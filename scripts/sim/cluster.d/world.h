@@ -154,6 +154,7 @@ struct io {
 	u64 sector, count;
 	u64 start, end;			/* moments */
 	u64 start_time;
+	u64 hold;			/* a reader stays for so long, and reads again */
 	bool acked, flushed;
 	bool exclusive;			/* completed before world.dual was set */
 	bool split;			/* into several requests, which complete one by one */
