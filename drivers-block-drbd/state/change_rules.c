@@ -1064,7 +1064,10 @@ static bool no_write_missed(const struct drbd_state_vector *s, unsigned int d)
 }
 
 /*
- * A pending new current UUID must be on disk before I/O resumes.
+ * A pending new current UUID must be on disk before I/O resumes, or stops
+ * failing for lack of quorum. Until then, only our bitmap tells that a lost
+ * peer lacks writes, and that goes away with the disk.
+ *
  * If no write depends on it, it waits for the next request: another node may
  * have taken over, and an unused generation would make that a split brain.
  */
@@ -1072,11 +1075,14 @@ static void suspend_for_new_uuid(struct drbd_state_vector *s)
 {
 	unsigned int d;
 
-	if (s->old.susp_uuid || !drbd_state_suspended(s, DRBD_OLD) ||
-	    drbd_state_suspended(s, DRBD_NEW))
+	if (s->old.susp_uuid || drbd_state_suspended(s, DRBD_NEW))
 		return;
 	for (d = 0; d < s->ndev; d++) {
-		if (s->dev[d].new.want_new_uuid && !no_write_missed(s, d))
+		const struct drbd_state_dev *dev = &s->dev[d];
+		bool resumes = drbd_state_suspended(s, DRBD_OLD) ||
+			       (!dev->old.have_quorum && dev->new.have_quorum);
+
+		if (resumes && dev->new.want_new_uuid && !no_write_missed(s, d))
 			s->new.susp_uuid = true;
 	}
 }
