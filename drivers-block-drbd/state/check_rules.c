@@ -269,9 +269,11 @@ static bool may_cost_quorum(const struct check_ctx *at)
 	const struct drbd_state_pd *pd;
 
 	drbd_state_for_each_pd(at->s, at->d, pd) {
+		bool was_off = pd->old.repl == DRBD_R_OFF;
+		bool is_off = pd->new.repl == DRBD_R_OFF;
+
 		if (disk_counts_less(pd->old.disk, pd->new.disk) ||
-		    (pd->old.repl == DRBD_R_OFF) !=
-		    (pd->new.repl == DRBD_R_OFF))
+		    was_off != is_off)
 			return true;
 	}
 	/* An attach adds the voters that only the metadata knows of. */
