@@ -754,8 +754,8 @@ static void drbd_attach_modify(struct drbd_resource *res,
 	for (c = 0; c < res->st.s.nconn; c++)
 		drbd_states_restore_outdated(&res->st, d, c);
 	/* Only a Primary with access to data reports weak nodes. */
-	dev->unserved = res->cluster.tp.state == DRBD_TWOPC_APPLYING &&
-			!res->cluster.tp.reply.weak_nodes;
+	dev->no_primary_data = res->cluster.tp.state == DRBD_TWOPC_APPLYING &&
+			       !res->cluster.tp.reply.weak_nodes;
 }
 
 static bool drbd_retry_if_transient(int rv)

@@ -522,7 +522,8 @@ bool drbd_mirror_outranks(struct drbd_peer_device *pd)
 	int d = drbd_states_dev(st, dev->volume);
 	u32 md = st->s.dev[d].md_flags;
 	bool awaited = st->s.dev[d].old.disk == DRBD_D_NEGOTIATING &&
-		       dev->unserved && pd->state.role != DRBD_ROLE_PRIMARY;
+		       dev->no_primary_data &&
+		       pd->state.role != DRBD_ROLE_PRIMARY;
 
 	return md & DRBD_MDF_SYNC_MIRROR && md & DRBD_MDF_WAS_UP_TO_DATE &&
 	       drbd_crash_outranks_disks(pd->conn) &&

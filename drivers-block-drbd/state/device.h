@@ -100,7 +100,7 @@ struct drbd_read_counters {
  * @was_attached: an attach has completed since the device was created [S]
  * @attached: time of the attach, in jiffies
  * @discard_my_data: parameter of that attach; applies only while Negotiating
- * @unserved: no Primary had access to data at its commit; likewise [S]
+ * @no_primary_data: no Primary had access to data at that attach [S]
  * @discarded: the generation that a connect with discard-my-data gave up [S]
  * @winner_uuid: the generation that it was given up for [S]
  * @discarded_for: mask of the peer that won. It is cleared by a promotion, by
@@ -254,7 +254,7 @@ struct drbd_device {
 	bool was_attached;
 	u64 attached;
 	bool discard_my_data;
-	bool unserved;
+	bool no_primary_data;
 	u64 discarded;
 	u64 winner_uuid;
 	u64 discarded_for;
