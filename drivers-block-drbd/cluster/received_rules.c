@@ -100,6 +100,45 @@ static bool mark_existing_nodes(struct drbd_uuids *ids, u64 removed,
 	return dirty;
 }
 
+/* Update our views of the peers that @from has finished a resync with. */
+static void note_finished_resyncs(const struct drbd_uuid_env *env, int from,
+				  const struct drbd_peer_uuids *got)
+{
+	const struct drbd_peer_uuids *view = env->peer[from].uuids;
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *other = &env->peer[n];
+
+		/*
+		 * Only a real UUID that becomes 0 means a finished resync. The
+		 * other node may have left the sender behind again since.
+		 */
+		if (drbd_uuid_is_valid(view->bitmap[n]) && !got->bitmap[n] &&
+		    n != from && other->configured && other->uuids &&
+		    !drbd_peer_is_past(other, got->current_uuid))
+			other->uuids->bitmap[from] = 0;
+	}
+}
+
+/* Set @view to @got, followed by the generations that only @view has. */
+static void merge_peer_uuids(struct drbd_peer_uuids *view,
+			     const struct drbd_peer_uuids *got)
+{
+	u64 newest = view->current_uuid, history[DRBD_HISTORY_UUIDS];
+	int n;
+
+	memcpy(history, view->history, sizeof(history));
+	*view = *got;
+	if (!newest)
+		return;
+	for (n = DRBD_HISTORY_UUIDS - 1; n >= 0; n--) {
+		if (history[n] && !drbd_peer_has_uuid(got, history[n]))
+			drbd_peer_uuids_advance(view, history[n]);
+	}
+	drbd_peer_uuids_advance(view, newest);
+}
+
 /*
  * Store the UUIDs @got from peer @from in its view, which must exist and be
  * zeroed at first. @told_current is the current UUID last sent to it.
@@ -116,9 +155,8 @@ bool drbd_uuid_store(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 	struct drbd_uuid_slot *slot = &ids->slots[from];
 	bool confirms = !slot->uuid && slot->confirmed &&
 			drbd_peer_has_uuid(got, ids->current_uuid);
-	u64 keep = 0, history[DRBD_HISTORY_UUIDS];
-	int n;
 
+	note_finished_resyncs(env, from, got);
 	/*
 	 * If this packet crossed our new UUIDs on the wire, keep those in the
 	 * view, unless the peer has moved past them with another Primary.
@@ -128,27 +166,9 @@ bool drbd_uuid_store(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 	    drbd_uuid_equal(told_current, ids->exposed) &&
 	    !drbd_peer_has_uuid(got, ids->exposed) &&
 	    peer_adopts_uuid(env, &env->peer[from], got))
-		keep = view->current_uuid;
-	for (n = 0; n < DRBD_NODES; n++) {
-		const struct drbd_uuid_peer *other = &env->peer[n];
-
-		/*
-		 * Only a real UUID that becomes 0 means a finished resync. The
-		 * other node may have left the sender behind again since.
-		 */
-		if (drbd_uuid_is_valid(view->bitmap[n]) && !got->bitmap[n] &&
-		    n != from && other->configured && other->uuids &&
-		    !drbd_peer_is_past(other, got->current_uuid))
-			other->uuids->bitmap[from] = 0;
-	}
-	memcpy(history, view->history, sizeof(history));
-	*view = *got;
-	for (n = DRBD_HISTORY_UUIDS - 1; keep && n >= 0; n--) {
-		if (history[n] && !drbd_peer_has_uuid(got, history[n]))
-			drbd_peer_uuids_advance(view, history[n]);
-	}
-	if (keep)
-		drbd_peer_uuids_advance(view, keep);
+		merge_peer_uuids(view, got);
+	else
+		*view = *got;
 	if (env->peer[from].proto < 110)
 		view->flags = (view->flags & DRBD_UUID_FLAGS_84) |
 			      DRBD_UUID_FLAG_STABLE;

@@ -423,25 +423,13 @@ static void drbd_size_offer_84(struct size_exchange *x)
 		offer->diskless = true;
 }
 
-/* Resize as @pd->sizes demand. @state is NULL if they came without P_STATE. */
-static int drbd_sizes_evaluate(struct drbd_peer_device *pd,
-			       const struct drbd_wire_state *state,
-			       bool handshake, struct size_exchange *x)
+static void drbd_sizes_sample_peer(struct drbd_peer_device *pd,
+				   const struct drbd_wire_state *state,
+				   bool handshake, struct size_exchange *x)
 {
-	struct drbd_device *dev = pd->dev;
-	struct drbd_states *st = &dev->res->st;
+	const struct drbd_state_pd *sp = drbd_pd_state(pd);
 	enum drbd_disk disk = DRBD_D_DISKLESS;
-	const struct drbd_state_pd *sp;
-	u64 own_max = 0;
-	int err = 0;
 
-	mutex_lock(&dev->resizing);
-	if (drbd_get_ldev(dev)) {
-		own_max = drbd_volume_max_size(dev);
-		drbd_put_ldev(dev);
-	}
-	spin_lock_irq(&st->lock);
-	sp = drbd_pd_state(pd);
 	if (state)
 		disk = drbd_uuid_negotiated_disk(state->disk, pd->uuids.flags);
 	else if (sp)
@@ -456,14 +444,20 @@ static int drbd_sizes_evaluate(struct drbd_peer_device *pd,
 			     pd->uuids.flags & DRBD_UUID_FLAG_SYNC_TARGET),
 	};
 	x->dds_flags = pd->sizes.dds_flags;
-	drbd_sizes_sample_local(pd, own_max, &x->here);
-	x->here.handshake = handshake;
+}
+
+/* Compute @x->r from both samples. Called under the state lock. */
+static void drbd_sizes_decide(struct drbd_peer_device *pd,
+			      struct size_exchange *x)
+{
+	const struct drbd_state_pd *sp = drbd_pd_state(pd);
+
 	/*
 	 * If the peer has committed a resize that we have missed, the others
 	 * have agreed to it too. They may still be echoing each other's old
 	 * d_size.
 	 */
-	if (dev->resize_in_doubt && x->here.smallest_attached &&
+	if (pd->dev->resize_in_doubt && x->here.smallest_attached &&
 	    (x->offer.has_data || x->offer.diskless))
 		x->here.smallest_attached =
 			max(x->here.smallest_attached, x->offer.c_size);
@@ -474,11 +468,33 @@ static int drbd_sizes_evaluate(struct drbd_peer_device *pd,
 		drbd_size_offer_84(x);
 	drbd_size_receive(&x->offer, &x->here, &x->r);
 	/* An 8.4 peer takes this size at once, without another handshake. */
-	if (handshake && drbd_conn_is_84(pd->conn) && x->here.own_max &&
+	if (x->here.handshake && drbd_conn_is_84(pd->conn) && x->here.own_max &&
 	    !x->offer.diskless)
 		x->r.size = min_not_zero(min_not_zero(x->here.own_max,
 						      x->offer.d_size),
 					 x->r.user_size);
+}
+
+/* Resize as @pd->sizes demand. @state is NULL if they came without P_STATE. */
+static int drbd_sizes_evaluate(struct drbd_peer_device *pd,
+			       const struct drbd_wire_state *state,
+			       bool handshake, struct size_exchange *x)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	u64 own_max = 0;
+	int err = 0;
+
+	mutex_lock(&dev->resizing);
+	if (drbd_get_ldev(dev)) {
+		own_max = drbd_volume_max_size(dev);
+		drbd_put_ldev(dev);
+	}
+	spin_lock_irq(&st->lock);
+	drbd_sizes_sample_peer(pd, state, handshake, x);
+	drbd_sizes_sample_local(pd, own_max, &x->here);
+	x->here.handshake = handshake;
+	drbd_sizes_decide(pd, x);
 	if (x->r.verdict == DRBD_SIZE_APPLY && x->here.own_max)
 		dev->disk_conf.disk_size = x->r.user_size;
 	else if (x->r.verdict == DRBD_SIZE_APPLY && !x->offer.diskless)

@@ -676,22 +676,15 @@ void drbd_twopc_drop_peer(struct drbd_resource *res, int node,
 	drbd_connection_put(conn);
 }
 
-enum drbd_rv drbd_twopc_commit_local(struct drbd_resource *res,
-				     const struct drbd_twopc_msg *msg,
-				     const struct drbd_twopc_apply *apply)
+static unsigned int
+drbd_twopc_commit_flags(struct drbd_resource *res,
+			const struct drbd_twopc_msg *msg,
+			const struct drbd_twopc_apply *apply)
 {
-	struct drbd_local_change *own = res->cluster.own;
-	unsigned int flags = DRBD_CHG_PREPARED, d;
-	bool recovers = false;
-	struct drbd_change chg;
-	enum drbd_rv rv;
+	unsigned int flags = DRBD_CHG_PREPARED;
 
 	if (apply->initiator)
-		flags = DRBD_CHG_OWN_TWOPC | own->flags;
-	if (drbd_twopc_is_connect(msg) &&
-	    (apply->initiator || apply->scope != DRBD_TWOPC_NOT_LOCAL))
-		drbd_handshake_prepare(res, apply->initiator ? msg->target :
-							       msg->initiator);
+		flags = DRBD_CHG_OWN_TWOPC | res->cluster.own->flags;
 	if (apply->recalc || drbd_twopc_is_empty(msg))
 		flags |= DRBD_CHG_FORCE_RECALC;
 	/*
@@ -702,19 +695,57 @@ enum drbd_rv drbd_twopc_commit_local(struct drbd_resource *res,
 	if (!apply->initiator || drbd_twopc_is_connect(msg) ||
 	    drbd_twopc_is_empty(msg))
 		flags |= DRBD_CHG_HARD;
+	return flags;
+}
+
+/* A peer that has only left us can still be resynced by others. */
+static void drbd_twopc_update_known_lost(struct drbd_resource *res,
+					 const struct drbd_twopc_apply *apply)
+{
+	u64 far = apply->members & ~apply->departed;
+	struct drbd_device *dev;
+	unsigned long volume;
+
+	guard(spinlock_irq)(&res->st.lock);
+	xa_for_each(&res->devices, volume, dev)
+		res->cluster.known_lost &= ~(far & dev->doubted);
+}
+
+static bool drbd_any_disk_recovers(const struct drbd_state_vector *s)
+{
+	unsigned int d;
+
+	for (d = 0; d < s->ndev; d++) {
+		if (s->dev[d].old.disk == DRBD_D_OUTDATED &&
+		    s->dev[d].new.disk == DRBD_D_UP_TO_DATE)
+			return true;
+	}
+	return false;
+}
+
+enum drbd_rv drbd_twopc_commit_local(struct drbd_resource *res,
+				     const struct drbd_twopc_msg *msg,
+				     const struct drbd_twopc_apply *apply)
+{
+	unsigned int flags = drbd_twopc_commit_flags(res, msg, apply);
+	int peer = apply->initiator ? msg->target : msg->initiator;
+	struct drbd_change chg;
+	enum drbd_rv rv;
+	bool recovers;
+
+	if (drbd_twopc_is_connect(msg) &&
+	    (apply->initiator || apply->scope != DRBD_TWOPC_NOT_LOCAL))
+		drbd_handshake_prepare(res, peer);
 	drbd_change_begin(&chg, &res->st, flags);
 	if (apply->initiator)
-		chg.cause = own->cause;
+		chg.cause = res->cluster.own->cause;
 	else if (drbd_twopc_is_connect(msg) && msg->target == res->node_id)
 		chg.cause = "connected";
 	else
 		chg.cause = "remote";
 	drbd_twopc_propose(res, msg, apply);
-	drbd_resync_refuse_older_source(&chg, msg->volume, apply->initiator ?
-					msg->target : msg->initiator);
-	for (d = 0; apply->confirm && d < res->st.s.ndev; d++)
-		recovers |= res->st.s.dev[d].old.disk == DRBD_D_OUTDATED &&
-			    res->st.s.dev[d].new.disk == DRBD_D_UP_TO_DATE;
+	drbd_resync_refuse_older_source(&chg, msg->volume, peer);
+	recovers = apply->confirm && drbd_any_disk_recovers(&res->st.s);
 	/* On other nodes only the members change, which can affect quorum. */
 	if (drbd_twopc_is_disconnect(msg) &&
 	    res->st.s.new.members != res->st.s.old.members)
@@ -732,16 +763,8 @@ enum drbd_rv drbd_twopc_commit_local(struct drbd_resource *res,
 		drbd_twopc_drop_peer(res, msg->target, msg);
 	if (rv >= DRBD_SS_SUCCESS && apply->departed)
 		drbd_twopc_drop_departed(&res->st, apply->departed);
-	/* A peer that has only left us can still be resynced by others. */
-	if (!apply->primary_nodes) {
-		u64 far = apply->members & ~apply->departed;
-		struct drbd_device *dev;
-		unsigned long volume;
-
-		guard(spinlock_irq)(&res->st.lock);
-		xa_for_each(&res->devices, volume, dev)
-			res->cluster.known_lost &= ~(far & dev->doubted);
-	}
+	if (!apply->primary_nodes)
+		drbd_twopc_update_known_lost(res, apply);
 	drbd_md_sync_all(res);
 	/* The peers may have applied a change that has failed here. */
 	/* Also report a recovered disk before COMMIT, or they recover too. */

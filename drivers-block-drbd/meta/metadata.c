@@ -255,7 +255,54 @@ static bool drbd_both_up_to_date(const struct drbd_state_vector *s,
 	       sp->old.repl == DRBD_R_ESTABLISHED;
 }
 
-/* After a state change, forget why peers that are now in sync might differ. */
+/* Forget why a peer might differ, once it is in sync. */
+static void drbd_peer_device_state_changed(struct drbd_device *dev,
+					   unsigned int d, unsigned int c)
+{
+	const struct drbd_state_vector *s = &dev->res->st.s;
+	const struct drbd_state_pd *sp = drbd_state_pd(s, d, c);
+	int node_id = s->conn[c].node_id;
+	u64 peer = drbd_node_mask(node_id);
+
+	if (s->conn[c].old.peer_role == DRBD_ROLE_PRIMARY ||
+	    (sp->old.repl != DRBD_R_OFF && sp->old.disk > DRBD_D_NEGOTIATING))
+		dev->uuids.invalidated = false;
+	if (sp->old.repl != DRBD_R_OFF)
+		dev->doubted &= ~peer;
+	/*
+	 * The first source counts even if it never finishes. Later ones often
+	 * run briefly between two passes of another, and would cost a new disk
+	 * a recheck; see drbd_uuid_obsolete().
+	 */
+	if (sp->old.repl == DRBD_R_SYNC_TARGET && !dev->sources)
+		dev->sources = peer;
+	/*
+	 * A member that we only reach through other nodes may get our current
+	 * generation by a resync that we do not learn of.
+	 */
+	if (sp->old.repl == DRBD_R_OFF && s->old.role != DRBD_ROLE_PRIMARY &&
+	    s->old.members & peer)
+		dev->uuids.attached = dev->uuids.current_uuid;
+	/* Such a resync may also end within that generation. */
+	if (sp->old.repl == DRBD_R_OFF && sp->old.disk == DRBD_D_INCONSISTENT &&
+	    s->old.role != DRBD_ROLE_PRIMARY)
+		dev->doubted |= s->old.members & peer;
+	/* Peer acks that name this node can be trusted again. */
+	if (drbd_repl_is_source(sp->old.repl) || drbd_both_up_to_date(s, d, c))
+		dev->forgotten &= ~peer;
+	if (!drbd_both_up_to_date(s, d, c))
+		return;
+	dev->uncompared &= ~peer;
+	dev->crash_owed &= ~peer;
+	dev->write_failed &= ~peer;
+	if (!drbd_oos_from_writes(dev, node_id)) {
+		dev->orphaned &= ~peer;
+		dev->synced &= ~peer;
+	}
+	drbd_meta_ops->both_up_to_date(dev, node_id, s->dev[d].disks_changed);
+}
+
+/* Update what @dev remembers about its own data and that of its peers. */
 void drbd_device_state_changed(struct drbd_device *dev)
 {
 	const struct drbd_state_vector *s = &dev->res->st.s;
@@ -266,61 +313,20 @@ void drbd_device_state_changed(struct drbd_device *dev)
 
 	drbd_meta_ops->schedule_resync_request(dev);
 	dev->leaving &= s->old.members;
+	if (d < 0)
+		return;
 	/* The disk matches its UUID again; see drbd_bm_mark_partial_nodes(). */
-	for (n = 0; d >= 0 && n < DRBD_NODES; n++) {
+	for (n = 0; n < DRBD_NODES; n++) {
 		if (s->dev[d].old.disk == DRBD_D_UP_TO_DATE &&
 		    !dev->uuids.slots[n].uuid)
 			dev->partial[n] = 0;
 	}
-	if (d >= 0 && s->dev[d].old.disk == DRBD_D_UP_TO_DATE)
+	if (s->dev[d].old.disk == DRBD_D_UP_TO_DATE)
 		dev->sources = 0;
-	if (d >= 0 && s->dev[d].old.disk != DRBD_D_INCONSISTENT)
+	if (s->dev[d].old.disk != DRBD_D_INCONSISTENT)
 		dev->uuids.invalidated = false;
-	for (c = 0; d >= 0 && c < s->nconn; c++) {
-		if (s->conn[c].old.peer_role == DRBD_ROLE_PRIMARY ||
-		    (drbd_state_pd(s, d, c)->old.repl != DRBD_R_OFF &&
-		     drbd_state_pd(s, d, c)->old.disk > DRBD_D_NEGOTIATING))
-			dev->uuids.invalidated = false;
-		if (drbd_state_pd(s, d, c)->old.repl != DRBD_R_OFF)
-			dev->doubted &= ~drbd_node_mask(s->conn[c].node_id);
-		/*
-		 * The first source counts even if it never finishes. Later ones
-		 * often run briefly between two passes of another, and would
-		 * cost a new disk a recheck; see drbd_uuid_obsolete().
-		 */
-		if (drbd_state_pd(s, d, c)->old.repl == DRBD_R_SYNC_TARGET &&
-		    !dev->sources)
-			dev->sources = drbd_node_mask(s->conn[c].node_id);
-		/*
-		 * A member that we only reach through other nodes may get our
-		 * current generation by a resync that we do not learn of.
-		 */
-		if (drbd_state_pd(s, d, c)->old.repl == DRBD_R_OFF &&
-		    s->old.role != DRBD_ROLE_PRIMARY &&
-		    s->old.members & drbd_node_mask(s->conn[c].node_id))
-			dev->uuids.attached = dev->uuids.current_uuid;
-		/* Such a resync may also end within that generation. */
-		if (drbd_state_pd(s, d, c)->old.repl == DRBD_R_OFF &&
-		    drbd_state_pd(s, d, c)->old.disk == DRBD_D_INCONSISTENT &&
-		    s->old.role != DRBD_ROLE_PRIMARY)
-			dev->doubted |= s->old.members &
-					drbd_node_mask(s->conn[c].node_id);
-		/* Peer acks that name this node can be trusted again. */
-		if (drbd_repl_is_source(drbd_state_pd(s, d, c)->old.repl) ||
-		    drbd_both_up_to_date(s, d, c))
-			dev->forgotten &= ~drbd_node_mask(s->conn[c].node_id);
-		if (!drbd_both_up_to_date(s, d, c))
-			continue;
-		dev->uncompared &= ~drbd_node_mask(s->conn[c].node_id);
-		dev->crash_owed &= ~drbd_node_mask(s->conn[c].node_id);
-		dev->write_failed &= ~drbd_node_mask(s->conn[c].node_id);
-		if (!drbd_oos_from_writes(dev, s->conn[c].node_id)) {
-			dev->orphaned &= ~drbd_node_mask(s->conn[c].node_id);
-			dev->synced &= ~drbd_node_mask(s->conn[c].node_id);
-		}
-		drbd_meta_ops->both_up_to_date(dev, s->conn[c].node_id,
-					       s->dev[d].disks_changed);
-	}
+	for (c = 0; c < s->nconn; c++)
+		drbd_peer_device_state_changed(dev, d, c);
 }
 
 /* Bits were set in @slots. Recheck them, even if no state change follows. */

@@ -159,14 +159,64 @@ enum drbd_vote drbd_quorum_vote(const struct drbd_quorum_self *self,
 	return DRBD_VOTE_UNKNOWN;
 }
 
+/*
+ * A voter with &drbd_quorum_node.maybe_newer may have formed a quorum with the
+ * absent ones, and no resync would bring us their writes. It can only preserve
+ * quorum.
+ */
+static void discount_unproven_votes(const struct drbd_quorum_self *self,
+				    const struct drbd_quorum_node *nodes,
+				    struct drbd_quorum_counts *counts)
+{
+	bool diskless = quorum_without_metadata(self);
+	unsigned int unproven = 0, behind = 0;
+	bool absent = false;
+	int i;
+
+	for (i = 0; i < DRBD_NODES; i++) {
+		enum drbd_vote vote;
+
+		if (i == self->node_id)
+			continue;
+		vote = drbd_quorum_vote(self, i, &nodes[i]);
+		if (vote == DRBD_VOTE_PRESENT && nodes[i].maybe_newer)
+			unproven++;
+		else if (vote == DRBD_VOTE_PRESENT &&
+			 nodes[i].disk <= DRBD_D_OUTDATED)
+			behind++;
+		if (vote >= DRBD_VOTE_OUTDATED && vote <= DRBD_VOTE_UNKNOWN)
+			absent = true;
+		/* The newer data that it has seen is on a detached disk. */
+		if (!diskless && vote == DRBD_VOTE_PRESENT &&
+		    nodes[i].maybe_newer && nodes[i].has_uuid)
+			absent = true;
+	}
+	/*
+	 * A disk that is Outdated or worse may have voted for a generation that
+	 * its UUIDs do not show. A diskless node must not add that vote to the
+	 * one of an UpToDate peer, which may be stale.
+	 */
+	if (diskless && absent)
+		unproven += behind;
+	if (absent || diskless) {
+		counts->votes[DRBD_VOTE_PRESENT] -= unproven;
+		counts->votes[DRBD_VOTE_UNKNOWN] += unproven;
+	}
+}
+
+static void move_votes(struct drbd_quorum_counts *counts, enum drbd_vote from,
+		       enum drbd_vote to)
+{
+	counts->votes[to] += counts->votes[from];
+	counts->votes[from] = 0;
+}
+
 /* @nodes is indexed by node id; the local entry is ignored. */
 void drbd_quorum_count(const struct drbd_quorum_self *self,
 		       const struct drbd_quorum_node nodes[DRBD_NODES],
 		       struct drbd_quorum_counts *counts)
 {
 	bool diskless = quorum_without_metadata(self);
-	unsigned int unproven = 0, behind = 0;
-	bool absent = false;
 	int i;
 
 	memset(counts, 0, sizeof(*counts));
@@ -190,50 +240,19 @@ void drbd_quorum_count(const struct drbd_quorum_self *self,
 		if (vote == DRBD_VOTE_UP_TO_DATE && nodes[i].quorate &&
 		    nodes[i].joining)
 			counts->joining++;
-		if (vote == DRBD_VOTE_PRESENT && nodes[i].maybe_newer)
-			unproven++;
-		else if (vote == DRBD_VOTE_PRESENT &&
-			 nodes[i].disk <= DRBD_D_OUTDATED)
-			behind++;
-		if (vote >= DRBD_VOTE_OUTDATED && vote <= DRBD_VOTE_UNKNOWN)
-			absent = true;
-		/* The newer data that it has seen is on a detached disk. */
-		if (!diskless && vote == DRBD_VOTE_PRESENT &&
-		    nodes[i].maybe_newer && nodes[i].has_uuid)
-			absent = true;
 	}
-	/*
-	 * A disk that is Outdated or worse may have voted for a generation that
-	 * its UUIDs do not show. A diskless node must not add that vote to the
-	 * one of an UpToDate peer, which may be stale.
-	 */
-	if (diskless && absent)
-		unproven += behind;
-	/*
-	 * A voter with &drbd_quorum_node.maybe_newer may have formed a quorum
-	 * with the absent ones, and no resync would bring us their writes. It
-	 * can only preserve quorum.
-	 */
-	if (!self->had_quorum && !self->forced && (absent || diskless)) {
-		counts->votes[DRBD_VOTE_PRESENT] -= unproven;
-		counts->votes[DRBD_VOTE_UNKNOWN] += unproven;
-	}
+	if (!self->had_quorum && !self->forced)
+		discount_unproven_votes(self, nodes, counts);
+	if (!diskless || counts->quorate_peers)
+		return;
 	/* Only a disk can tell that the absent ones have not taken over. */
-	if (diskless && !counts->quorate_peers) {
-		counts->votes[DRBD_VOTE_UNKNOWN] +=
-			counts->votes[DRBD_VOTE_QUORUMLESS];
-		counts->votes[DRBD_VOTE_QUORUMLESS] = 0;
-	}
+	move_votes(counts, DRBD_VOTE_QUORUMLESS, DRBD_VOTE_UNKNOWN);
 	/*
 	 * Nor is a tie broken for disks that have no quorum themselves. The
 	 * other half may no longer count them as voters, and keep quorum.
 	 */
-	if (diskless && !counts->quorate_peers &&
-	    counts->votes[DRBD_VOTE_UP_TO_DATE]) {
-		counts->votes[DRBD_VOTE_MISSING] +=
-			counts->votes[DRBD_VOTE_DISKLESS];
-		counts->votes[DRBD_VOTE_DISKLESS] = 0;
-	}
+	if (counts->votes[DRBD_VOTE_UP_TO_DATE])
+		move_votes(counts, DRBD_VOTE_DISKLESS, DRBD_VOTE_MISSING);
 }
 
 /*
