@@ -227,6 +227,9 @@ static void diskless_rotate_failed_creator_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_rotate(&f->ids, &f->env, &exposed, true));
 	exposed.newest_nodes = BIT(1) | BIT(2);
 	KUNIT_EXPECT_TRUE(test, drbd_diskless_must_rotate(&f->ids, &f->env, &exposed, true));
+	/* B arrived while our own disk was still Failed, and was not followed. */
+	exposed.followed = 0;
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_must_rotate(&f->ids, &f->env, &exposed, true));
 }
 
 /* Node 1 has moved on from U without knowing A. */

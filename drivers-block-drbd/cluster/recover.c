@@ -185,6 +185,37 @@ static noinline_for_stack bool drbd_recovery_due(struct drbd_device *dev)
  */
 
 /*
+ * A resync from a weak or unstable source leaves this disk Inconsistent. If the
+ * Primary had no data, there is no better source, and equal UUIDs start no
+ * resync when it is demoted. Returns the old source then, or DRBD_NO_NODE.
+ */
+static int drbd_source_to_resume(struct drbd_device *dev,
+				 const struct drbd_uuid_env *env)
+{
+	int node, found = DRBD_NO_NODE;
+
+	if (!dev->rivals || dev->res->st.s.weak ||
+	    env->role == DRBD_ROLE_PRIMARY || !drbd_uuid_stable(env))
+		return DRBD_NO_NODE;
+	for (node = 0; node < DRBD_NODES; node++) {
+		const struct drbd_uuid_peer *peer = &env->peer[node];
+
+		if (!drbd_uuid_connected(peer))
+			continue;
+		if (peer->repl != DRBD_R_ESTABLISHED ||
+		    peer->disk > DRBD_D_OUTDATED)
+			return DRBD_NO_NODE;
+		if (dev->unfinished & drbd_node_mask(node) &&
+		    peer->disk == DRBD_D_OUTDATED && peer->proto >= 119 &&
+		    peer->uuids &&
+		    drbd_uuid_equal(peer->uuids->current_uuid,
+				    dev->uuids.current_uuid))
+			found = node;
+	}
+	return found;
+}
+
+/*
  * Pick the peer to ask, if any. @remind is set if we already wait for its
  * bitmap: connected nodes compare at different times, so it may know of no
  * resync.
@@ -224,6 +255,8 @@ drbd_resync_request_pick_source(struct drbd_device *dev, bool *remind)
 	    (env.role == DRBD_ROLE_PRIMARY || drbd_uuid_authoritative(&env)))
 		return NULL;
 	node = drbd_uuid_pick_source(&dev->uuids, &env, two_primaries);
+	if (node == DRBD_NO_NODE)
+		node = drbd_source_to_resume(dev, &env);
 	sp = drbd_states_pd(st, node, dev->volume);
 	if (!sp || sp->old.reconcile_running)
 		return NULL;
@@ -260,6 +293,8 @@ void drbd_resync_request_schedule(struct drbd_device *dev)
 	if (d < 0 || xa_load(&dev->res->devices, dev->volume) != dev)
 		return;
 	drbd_update_rivals(dev, d);
+	if (st->s.dev[d].old.disk != DRBD_D_INCONSISTENT)
+		dev->unfinished = 0;
 	if (st->s.dev[d].old.disk == DRBD_D_UP_TO_DATE) {
 		if (dev->asked)
 			cancel_delayed_work(&dev->ask_work);

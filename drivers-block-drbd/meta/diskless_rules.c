@@ -108,9 +108,10 @@ static bool peer_needs_rotation(const struct drbd_uuids *ids,
 	 * have that UUID, although the others list it as left behind.
 	 * Our own newest one is only safe if it was not meant for it.
 	 */
-	if ((!newest || exposed->newest_nodes & drbd_node_mask(n)) &&
+	if ((newest ? exposed->newest_nodes & drbd_node_mask(n) :
+		      exposed->followed) &&
 	    !peer->no_bitmap && drbd_uuid_connected(peer) &&
-	    peer->disk < DRBD_D_NEGOTIATING && exposed->followed)
+	    peer->disk < DRBD_D_NEGOTIATING)
 		return true;
 	/*
 	 * It gets no writes, but our last UUID was meant for it. If its

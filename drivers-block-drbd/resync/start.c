@@ -560,6 +560,7 @@ static void drbd_resync_init_target(struct drbd_peer_device *pd)
 
 	lockdep_assert_held(&pd->dev->res->st.lock);
 
+	dev->unfinished |= drbd_node_mask(pd->conn->node_id);
 	drbd_resync_stop_being_source(pd);
 	/* A late peer ack would set bits on the source that we have synced. */
 	drbd_send_peer_ack(dev->res);

@@ -192,6 +192,7 @@ struct drbd_read_counters {
  *   starts a resync although the current UUIDs are equal [S]
  * @ask_work: requests a resync that neither side has started
  * @asked: attempts of @ask_work since the disk was last good [S]
+ * @unfinished: mask of the sync sources since the disk became Inconsistent [S]
  * @outdated: the admin has asked for the disk to be Outdated
  * @last_good: current UUID when the disk fell below Consistent, or else 0 [S]
  * @rivals: this node, and those that drbd_disk_is_newest() compares it with;
@@ -327,6 +328,7 @@ struct drbd_device {
 	u64 settled;
 	struct delayed_work ask_work;
 	unsigned int asked;
+	u64 unfinished;
 	bool outdated;
 	u64 last_good;
 	u64 rivals;
