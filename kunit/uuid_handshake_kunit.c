@@ -270,6 +270,27 @@ static void handshake_missed_uuid_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, r.bitmap.op, DRBD_BITMAP_KEEP);
 }
 
+/* The UUID that the peer still has is only in a slot without a usable bitmap. */
+static void handshake_fallback_in_slot_test(struct kunit *test)
+{
+	static const struct hs_row source = { "", "C=a B=c n4=b", "C=b" };
+	struct drbd_handshake *h = make_handshake(test, &source);
+	struct drbd_uuids *ids = kunit_kmalloc(test, sizeof(*ids), GFP_KERNEL);
+	struct drbd_handshake_result r;
+
+	KUNIT_ASSERT_NOT_NULL(test, ids);
+	*ids = *h->c.ids;
+	h->c.ids = ids;
+	h->partial = BIT(4);
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.bitmap.op, DRBD_BITMAP_SET);
+
+	ids->slots[h->c.peer].fallback = h->c.view->current_uuid;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.bitmap.op, DRBD_BITMAP_KEEP);
+	KUNIT_EXPECT_EQ(test, r.bitmap.slot_uuid, h->c.view->current_uuid);
+}
+
 /* We track the peer since UUID c, and others have resynced it to b. */
 static void handshake_resynced_peer_test(struct kunit *test)
 {
@@ -1351,6 +1372,7 @@ static void handshake_both_sides_test(struct kunit *test)
 static struct kunit_case handshake_cases[] = {
 	KUNIT_CASE_PARAM(handshake_test, hs_gen_params),
 	KUNIT_CASE(handshake_missed_uuid_test),
+	KUNIT_CASE(handshake_fallback_in_slot_test),
 	KUNIT_CASE(handshake_resynced_peer_test),
 	KUNIT_CASE(handshake_peer_disk_test),
 	KUNIT_CASE(handshake_attach_meets_target_test),

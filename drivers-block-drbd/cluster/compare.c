@@ -387,6 +387,7 @@ static bool drbd_compare_change_state(struct drbd_peer_device *pd,
 	struct drbd_states *st = &dev->res->st;
 	struct drbd_state_pd *sp;
 	struct drbd_change chg;
+	enum drbd_rv rv;
 	int d;
 
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
@@ -401,7 +402,11 @@ static bool drbd_compare_change_state(struct drbd_peer_device *pd,
 		st->s.dev[d].new.disk = sp->old.disk;
 	else if (sp && !r->take_disk && sp->old.repl == DRBD_R_ESTABLISHED)
 		sp->new.repl = r->repl;
-	return drbd_change_end(&chg) >= DRBD_SS_SUCCESS;
+	rv = drbd_change_end(&chg);
+	/* A reconnect would cost the quorum too. The target asks again. */
+	if (rv != DRBD_SS_NO_QUORUM)
+		drbd_resync_reconnect_if_refused(pd, rv);
+	return rv >= DRBD_SS_SUCCESS;
 }
 
 /* Compare UUIDs with a connected peer, and start a resync if needed. */

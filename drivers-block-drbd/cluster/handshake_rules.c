@@ -137,6 +137,23 @@ static bool plan_missed_uuid(const struct drbd_handshake *h,
 }
 
 /*
+ * The UUID of a disk that has missed a new one may also be in a slot without a
+ * usable bitmap, such as that of a diskless node. Its own bitmap will do then.
+ */
+static void plan_fallback(const struct drbd_uuid_compare_input *c,
+			  struct drbd_bitmap_todo *todo)
+{
+	u64 fallback = drbd_uuid_fallback(&c->ids->slots[c->peer]);
+
+	/* A sync target does not have the current UUID that it has sent. */
+	if (c->view->flags & DRBD_UUID_FLAG_SYNC_TARGET ||
+	    !drbd_uuid_equal(fallback, c->view->current_uuid))
+		return;
+	todo->op = DRBD_BITMAP_KEEP;
+	todo->slot_uuid = c->view->current_uuid;
+}
+
+/*
  * Determine how to prepare the bitmap. The caller does that without suspending
  * I/O, and only stores the new bitmap UUID once the bits are on disk.
  *
@@ -159,6 +176,8 @@ void drbd_strategy_bitmap(const struct drbd_handshake *h,
 	switch (d->strategy) {
 	case DRBD_SOURCE_COPY_BITMAP:
 		plan_copy_bitmap(h->c.ids, d->node, h->partial, todo);
+		if (todo->op == DRBD_BITMAP_SET)
+			plan_fallback(&h->c, todo);
 		break;
 	case DRBD_TARGET_CLEAR_BITMAP:
 	case DRBD_TARGET_USE_BITMAP:

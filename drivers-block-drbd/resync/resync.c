@@ -176,7 +176,7 @@ static void drbd_resync_check_drained(struct drbd_peer_device *pd)
 			sp->new.repl = pd->resync.again;
 		pd->resync.again = 0;
 	}
-	drbd_change_end(&chg);
+	drbd_resync_reconnect_if_refused(pd, drbd_change_end(&chg));
 }
 
 /*

@@ -70,6 +70,8 @@ void drbd_wait_uuid_compare(struct drbd_peer_device *pd);
 void drbd_bitmap_send(struct drbd_peer_device *pd);
 void drbd_resync_refuse_older_source(struct drbd_change *chg, int volume,
 				     int node);
+bool drbd_resync_reconnect_if_refused(struct drbd_peer_device *pd,
+				      enum drbd_rv rv);
 bool drbd_bitmap_give_up(struct drbd_peer_device *pd);
 bool drbd_resync_request_yield(struct drbd_peer_device *pd);
 int drbd_receive_bitmap(struct drbd_connection *conn,

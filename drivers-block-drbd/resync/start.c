@@ -255,6 +255,21 @@ void drbd_resync_refuse_older_source(struct drbd_change *chg, int volume,
 }
 
 /*
+ * Was a state change on the way to a resync refused with @rv? No packet can
+ * tell the waiting peer, so reconnect and let the next handshake decide.
+ */
+bool drbd_resync_reconnect_if_refused(struct drbd_peer_device *pd,
+				      enum drbd_rv rv)
+{
+	if (rv >= DRBD_SS_SUCCESS)
+		return false;
+	drbd_warn(pd, "resync cannot start: %s (%d); reconnecting\n",
+		  drbd_rv_text(rv), rv);
+	drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
+	return true;
+}
+
+/*
  * Even an unexpected source waits for our bitmap in reply. Connected nodes
  * decide on a resync from the same UUIDs, but at different times. After losing
  * a Primary, one may decide against it because it is about to resync from a
@@ -279,7 +294,7 @@ static void drbd_bitmap_join_resync(struct drbd_peer_device *pd)
 		sp->new.repl = DRBD_R_WF_BITMAP_T;
 	drbd_resync_refuse_older_source(&chg, pd->dev->volume,
 					pd->conn->node_id);
-	drbd_change_end(&chg);
+	drbd_resync_reconnect_if_refused(pd, drbd_change_end(&chg));
 	if (!refuse)
 		return;
 	drbd_warn(pd, "cannot accept a bitmap now; reconnecting\n");
@@ -730,11 +745,8 @@ static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 		drbd_resync_kick(pd, POSTPONE_MS);
 		return;
 	}
-	if (rv < DRBD_SS_SUCCESS) {
-		drbd_warn(pd, "resync cannot start: %s (%d)\n",
-			  drbd_rv_text(rv), rv);
+	if (drbd_resync_reconnect_if_refused(pd, rv))
 		return;
-	}
 	spin_lock_irq(&st->lock);
 	if (first)
 		dev->resync_stable = false;

@@ -902,7 +902,8 @@ static bool loss_unnoticed_by(const struct node *n)
 static bool may_be_stale(const struct io *io)
 {
 	for_each_member(n)
-		if (io->read_only && n->view.primary && n != io->life->node && !net_alive_since(n, io->life->node))
+		if (io->read_only && n->view.primary && n != io->life->node &&
+		    !(io->life->node->view.connected & ID(n) && net_alive_since(n, io->life->node)))
 			return true;
 	return diverged[io->vol] || (stale(io->life->node, io->vol) && (!guarded() || loss_unnoticed_by(io->life->node)));
 }

@@ -15,7 +15,7 @@
 	F(crash, 45) F(blackout, 15) F(admin, 25) F(detach, 15) F(invalidate, 8) F(verify, 10)		\
 	F(pause, 10) F(resize, 8) F(replace, 8) F(ioerror, 15) F(hang, 12) F(nomem, 8) F(reckless, 3)	\
 	F(kill, 10) F(autosb, 8) F(split, 15) F(crawl, 15) F(old, 0) F(v84, 0) F(relay, 0)	\
-	F(migratable, 0) F(late, 0) F(remote, 0)
+	F(migratable, 0) F(late, 0) F(remote, 0) F(readers, 0)
 
 #define AS_ENUM(name, chance)	F_##name,
 #define AS_ROW(name, chance)	{ #name, chance },
@@ -29,7 +29,7 @@ enum { FEATURES(AS_ENUM) };
 #define MIXED_FEATURES		F_relay	/* that one replaces the steps of all others */
 static const struct { const char *name; int chance; } feature_table[] = { FEATURES(AS_ROW) };
 
-static struct sim_rng rng;
+static struct sim_rng rng, reader_rng;
 static FILE *out;
 static u64 features;
 static int ids[DRBD_NODES], nodes, disks, volumes, kib;
@@ -212,12 +212,26 @@ static void draw_io(void)
 		step("wait %d\nflush %d", one_of(1, 50), vol);
 }
 
+/* These have random numbers of their own, so that a seed has the same other steps with and without them. */
+static void draw_readers(void)
+{
+	swap(rng, reader_rng);
+	for (int count = has(readers) ? one_of(0, 0, 1, 2) : 0; count; count--) {
+		int node = ids[below(nodes)], vol = below(volumes);
+
+		step("hold %d %d %d", node, vol, one_of(300, 2000, 5000, 12000));
+	}
+	swap(rng, reader_rng);
+}
+
 static void draw_wait(void)
 {
+	draw_readers();
 	if (!below(12))
 		step("settle");
 	else if (below(5))
 		step("wait %d", 1 + below(one_of(1, 3, 20, 200, 1500, 1500, 5000, 15000)));
+	draw_readers();
 }
 
 static void draw_takeover(int index)
@@ -243,6 +257,7 @@ static void draw_split(void)
 		if (below(3))
 			draw_io();
 		step("wait %d", one_of(700, 3000, 12000));
+		draw_readers();
 		if (has(roles) && !below(3))
 			draw_takeover(below(nodes));
 		step("mend %d %d", ids[i], ids[j]);
@@ -472,6 +487,7 @@ char *plan_draw(u64 seed, const struct plan_limits *limits)
 
 	out = open_memstream(&text, &size);
 	sim_rng_seed(&rng, seed ^ 0x706c616e);
+	sim_rng_seed(&reader_rng, seed ^ 0x686f6c64);
 	features = limits->with;
 	for (int i = 0; i < MIXED_FEATURES; i++) {
 		int chance = feature_table[i].chance;
