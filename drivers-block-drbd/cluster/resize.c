@@ -57,8 +57,22 @@ static void drbd_sizes_sample_peers(struct drbd_device *dev,
 /* Peers other than node @with may lack the data in the new area. */
 static void drbd_resize_note_growth(struct drbd_device *dev, int with)
 {
+	struct drbd_peer_device *pd;
+	int node;
+
 	lockdep_assert_held(&dev->res->st.lock);
 
+	/* A finished resync has not copied the new area. */
+	for (node = 0; node < DRBD_NODES; node++) {
+		pd = drbd_device_peer(dev, node);
+		if (!pd || drbd_pd_repl(pd) != DRBD_R_ESTABLISHED ||
+		    drbd_pd_state(pd)->old.disk != DRBD_D_UP_TO_DATE ||
+		    pd->resync.crashed_source ||
+		    dev->synced & drbd_node_mask(node))
+			continue;
+		pd->resync.was_source = false;
+		pd->resync.copied_old_data = false;
+	}
 	dev->synced |= with == DRBD_NO_NODE ? ~0ULL : ~drbd_node_mask(with);
 }
 

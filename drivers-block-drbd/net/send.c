@@ -451,6 +451,7 @@ int drbd_send_sync_param(struct drbd_peer_device *pd)
  * Would this peer, which gets none of our writes, take @uuid for its data? An
  * UpToDate disk of DRBD 9.3 adopts the UUID of a Primary even if it is weak.
  * Only in a handshake does another UUID make it Consistent instead.
+ * We learn of a detach from its COMMIT, before the P_STATE.
  */
 static bool drbd_weak_peer_would_adopt(struct drbd_peer_device *pd, u64 uuid)
 {
@@ -463,6 +464,7 @@ static bool drbd_weak_peer_would_adopt(struct drbd_peer_device *pd, u64 uuid)
 	       sp && sp->old.repl >= DRBD_R_ESTABLISHED &&
 	       pd->state.conn >= DRBD_R_ESTABLISHED &&
 	       pd->state.disk == DRBD_D_UP_TO_DATE &&
+	       sp->old.disk != DRBD_D_DETACHING &&
 	       !drbd_uuid_equal(pd->uuids.current_uuid, uuid);
 }
 

@@ -286,6 +286,11 @@ static void drbd_bitmap_join_resync(struct drbd_peer_device *pd)
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "receive-bitmap";
 	sp = drbd_pd_state(pd);
+	/* The peer sent this for a resync that its detach has ended. */
+	if (sp && sp->old.disk == DRBD_D_DETACHING) {
+		drbd_change_cancel(&chg);
+		return;
+	}
 	disk = drbd_req_disk(pd->dev);
 	refuse = sp && drbd_resync_refuse_bitmap(sp->old.repl, st->s.old.role,
 						 disk, sp->old.disk);
@@ -650,6 +655,11 @@ bool drbd_resync_check_grow_source(struct drbd_peer_device *pd)
 
 	lockdep_assert_held(&st->lock);
 
+	/* An unstable resync takes over neither, and another one follows. */
+	if (disk <= DRBD_D_OUTDATED && peer_disk == DRBD_D_UP_TO_DATE &&
+	    pd->uuids_valid && !drbd_source_is_stable(pd) &&
+	    (drbd_uuid_unset(uuid) || drbd_peer_has_uuid(&pd->uuids, uuid)))
+		return true;
 	/*
 	 * The new area can have two sources, such as two Primaries, and the
 	 * first has made us Inconsistent. If the other resync is instead an

@@ -144,6 +144,7 @@ void node_look(struct node *n)
 {
 	const struct drbd_state_vector *s;
 	struct view *view = &n->view;
+	u32 was_connected = view->connected;
 
 	memset(view, 0, sizeof(*view));
 	if (!n->life || !n->life->res)
@@ -157,6 +158,8 @@ void node_look(struct node *n)
 	for (unsigned int c = 0; c < s->nconn; c++) {
 		const struct drbd_state_conn *conn = &s->conn[c];
 
+		n->broken |= was_connected & BIT(conn->node_id) &&
+			     conn->old.cstate >= DRBD_C_TIMEOUT && conn->old.cstate <= DRBD_C_PROTOCOL_ERROR;
 		view->connected |= (u32)(conn->old.cstate == DRBD_C_CONNECTED) << conn->node_id;
 		view->standalone |= (u32)(conn->old.cstate == DRBD_C_STANDALONE) << conn->node_id;
 		view->closed |= view->standalone | (u32)(conn->old.cstate == DRBD_C_UNCONNECTED) << conn->node_id;

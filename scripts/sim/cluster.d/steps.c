@@ -290,6 +290,9 @@ static void do_expect(struct step *s)
 		why = UNREST("not as expected: another verify-alg", "n%d", s->node->id);
 	if (flag(s, "unmarked") && has_bits(s->node))
 		why = UNREST("not as expected: bits are set", "n%d", s->node->id);
+	for_each_member(n)
+		if (flag(s, "unbroken") && n->broken)
+			why = UNREST("not as expected: a connection was lost", "n%d", n->id);
 	if (flag(s, "steady") && s->node->stale_roles)
 		why = UNREST("not as expected: an old role was sent", "n%d", s->node->id);
 	if (flag(s, "compatible") && s->node->misleading)
@@ -1036,14 +1039,15 @@ static const struct verb verbs[] = {
 	  "create, connect, and skip the initial sync, or only begin it; invalidate: as with 8.4", do_start },
 	{ "wait", "#", "ms", do_wait },
 	{ "settle", "", "wait until all is in sync, or nothing happens for 5 s", do_settle },
-	{ "expect", "n# [primary] [quorum] [secondary] [connected] [alone] [idle] [failed] [served] [good] [synced] [uptodate] [stale] [full] [mirrored] [diskless] [partial] [once] [marked] [unmarked] [alg] [steady] [compatible] [ordered] [prompt] [serial]",
+	{ "expect", "n# [primary] [quorum] [secondary] [connected] [alone] [idle] [failed] [served] [good] [synced] [uptodate] [stale] [full] [mirrored] [diskless] [partial] [once] [marked] [unmarked] [alg] [steady] [compatible] [ordered] [prompt] [serial] [unbroken]",
 	  "fail unless it is so after ms; idle: no request or peek is pending; failed: one has; served: none has; good: never outdated or resynced; "
 	  "synced: no disk is Inconsistent; uptodate: all are UpToDate; stale: volume 0 is not; diskless: volume 0 is; full: not partial; "
 	  "mirrored: takes volume 0 of all peers for UpToDate; partial: has received less than the size of volume 0; once: at most a quarter more than that; "
 	  "marked: has bits in volume 0; unmarked: has none; alg: verify-alg is unchanged; steady: no P_STATE has contradicted the role of its last COMMIT; "
 	  "compatible: has sent no UUIDs that only this driver would understand; "
 	  "ordered: no flush round has overtaken its P_ENABLE_REPLICATION; prompt: no request has taken more than 300 ms; "
-	  "serial: neither fence-peer nor before-resync-target has overtaken its opposite", do_expect },
+	  "serial: neither fence-peer nor before-resync-target has overtaken its opposite; "
+	  "unbroken: no node has lost an established connection, except by an orderly disconnect", do_expect },
 	{ "memory", "#", "fail if all nodes together have allocated more than so many KiB since the first such step", do_memory },
 	{ "read", "v##", "sector and count; all requests go to each Primary, and are not waited for", do_io },
 	{ "write", "v## [fua] [preflush]", "", do_io },

@@ -108,6 +108,7 @@ struct node {
 	struct life *life;		/* NULL while the power is off */
 	struct view view;
 	struct replica vol[VOLUMES];
+	bool broken;			/* an established connection has failed */
 	unsigned int stale_roles;	/* see packet_check_role() */
 	unsigned int misleading;	/* see packet_check_uuids() */
 	unsigned int early_flushes;	/* see packet_check_flush() */
