@@ -459,6 +459,11 @@ static void drbd_attach_install_backing(struct drbd_attach_ctx *a)
 	drbd_attach_advance_dagtag(dev);
 	drbd_bm_mark_partial_nodes(dev, ~dev->sb.complete);
 	for (i = 0; i < DRBD_NODES; i++) {
+		/* An UpToDate disk had no blocks newer than its UUID. */
+		if (dev->sb.flags & DRBD_MDF_CONSISTENT &&
+		    dev->sb.flags & DRBD_MDF_WAS_UP_TO_DATE &&
+		    !dev->uuids.slots[i].uuid)
+			dev->partial[i] = 0;
 		/* A disk without data has nothing that peers could lack. */
 		if (!drbd_uuid_unset(dev->uuids.current_uuid) &&
 		    dev->sb.flags & DRBD_MDF_CONSISTENT &&

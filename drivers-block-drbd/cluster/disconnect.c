@@ -17,6 +17,17 @@
 #include "twopc_rules.h"
 
 /*
+ * Ask for it even if @disk is Inconsistent, as its resync may end before the
+ * commit. If it does not, the state rules leave the disk Inconsistent.
+ */
+static bool drbd_must_outdate(const struct drbd_state_conn *sc,
+			      enum drbd_disk disk)
+{
+	return disk > DRBD_D_OUTDATED ||
+	       (disk == DRBD_D_INCONSISTENT && !drbd_state_conn_is_84(sc));
+}
+
+/*
  * With fencing or quorum, a graceful disconnect between a Primary and a
  * Secondary outdates the Secondary.
  */
@@ -41,10 +52,10 @@ static void drbd_disconnect_modify(struct drbd_resource *res,
 			struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
 
 			if (sc->old.peer_role == DRBD_ROLE_PRIMARY &&
-			    s->dev[d].new.disk > DRBD_D_OUTDATED)
+			    drbd_must_outdate(sc, s->dev[d].new.disk))
 				s->dev[d].new.disk = DRBD_D_OUTDATED;
 			else if (s->old.role == DRBD_ROLE_PRIMARY &&
-				 pd->new.disk > DRBD_D_OUTDATED)
+				 drbd_must_outdate(sc, pd->new.disk))
 				pd->new.disk = DRBD_D_OUTDATED;
 		}
 	}

@@ -149,6 +149,11 @@ static void plan_fallback(const struct drbd_uuid_compare_input *c,
 	if (c->view->flags & DRBD_UUID_FLAG_SYNC_TARGET ||
 	    !drbd_uuid_equal(fallback, c->view->current_uuid))
 		return;
+	/* Only the peer knows where it differs, and DRBD 9.3 clears that. */
+	if (c->view->dirty_bits &&
+	    c->view->flags & (DRBD_UUID_FLAG_INCONSISTENT |
+			      DRBD_UUID_FLAG_CRASHED_PRIMARY))
+		return;
 	todo->op = DRBD_BITMAP_KEEP;
 	todo->slot_uuid = c->view->current_uuid;
 }

@@ -187,8 +187,9 @@ enum drbd_rv drbd_twopc_propose_remote(struct drbd_states *st,
 		if (change.mask & DRBD_STATE_DISK &&
 		    !(disconnect && dev->old.disk < DRBD_D_OUTDATED))
 			dev->new.disk = FIELD_GET(DRBD_STATE_DISK, change.val);
+		/* For an Inconsistent peer, see reset_lost_peer(). */
 		if (change.mask & DRBD_STATE_PDSK &&
-		    !(disconnect && pd->old.disk < DRBD_D_OUTDATED))
+		    !(disconnect && pd->old.disk < DRBD_D_INCONSISTENT))
 			pd->new.disk = FIELD_GET(DRBD_STATE_PDSK, change.val);
 		if (change.mask & DRBD_STATE_CONN &&
 		    (conn > DRBD_R_OFF || (!all && conn == DRBD_R_OFF)))

@@ -275,6 +275,13 @@ static void reset_lost_peer(const struct rule_ctx *at)
 	if (pd->new.repl >= DRBD_R_ESTABLISHED)
 		return;
 	pd->new.resync_susp_peer = false;
+	/* This disconnect outdates the peer if it has become UpToDate. */
+	if (pd->old.repl >= DRBD_R_ESTABLISHED &&
+	    pd->old.disk == DRBD_D_INCONSISTENT &&
+	    pd->new.disk == DRBD_D_OUTDATED) {
+		pd->new.disk = DRBD_D_INCONSISTENT;
+		rising = false;
+	}
 	if (pd->new.disk < DRBD_D_INCONSISTENT ||
 	    pd->new.disk > DRBD_D_UNKNOWN || (rising && !pd->oos_bits) ||
 	    peer_raised_unseen(at))
