@@ -625,6 +625,16 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 	return result == DRBD_EXPOSED_RELABEL;
 }
 
+/* Has the peer rebooted with unflushed writes, and no new UUID tells so? */
+static bool drbd_peer_lost_cache(struct drbd_peer_device *pd)
+{
+	u64 uuid = pd->dev->unflushed[pd->conn->node_id];
+
+	return uuid && !(pd->uuids.flags & DRBD_UUID_FLAG_RECONNECT) &&
+	       drbd_uuid_equal(uuid, pd->dev->uuids.exposed) &&
+	       drbd_uuid_equal(uuid, pd->uuids.current_uuid);
+}
+
 /*
  * A diskless Primary must not use a disk that may lack its completed writes.
  * Wait until another disk has outdated that one, or for the demotion.
@@ -642,10 +652,16 @@ static noinline_for_stack bool drbd_peer_lagged(struct drbd_peer_device *pd)
 		list_for_each_entry(req, &dev->res->writes, writes)
 			drbd_req_mark_lagged(req);
 	}
-	if (env.role != DRBD_ROLE_PRIMARY)
+	if (env.role != DRBD_ROLE_PRIMARY) {
 		*lagged = 0;
-	if (!*lagged || env.disk >= DRBD_D_NEGOTIATING || !pd->uuids_valid ||
-	    !drbd_uuid_equal(*lagged, dev->uuids.exposed) ||
+		dev->unflushed[pd->conn->node_id] = 0;
+	}
+	if (env.disk >= DRBD_D_NEGOTIATING || !pd->uuids_valid)
+		return false;
+	if (pd->state.disk > DRBD_D_OUTDATED && drbd_peer_lost_cache(pd) &&
+	    drbd_uuid_data_accessible(&env))
+		return true;
+	if (!*lagged || !drbd_uuid_equal(*lagged, dev->uuids.exposed) ||
 	    !drbd_uuid_equal(*lagged, pd->uuids.current_uuid))
 		return false;
 	return pd->state.disk > DRBD_D_OUTDATED ||

@@ -297,16 +297,31 @@ static bool resolve_split_brain(const struct drbd_handshake *h,
 }
 
 /*
- * Only repeat a resync whose end was missed if its source is UpToDate. But that
- * rule has also hidden the flags of a crashed Primary, which may need a resync
- * of its own. The source then clears its bitmap UUID and retries, so that the
- * next comparison gets to them.
+ * A crashed Primary may need a resync of its own. And a peer that follows a
+ * Primary, while we do not, may have got this generation from it together with
+ * writes that we lack.
+ */
+static bool missed_finish_hides_flags(const struct drbd_handshake *h)
+{
+	u64 own = h->c.flags, theirs = h->c.view->flags;
+
+	if ((own | theirs) & DRBD_UUID_FLAG_CRASHED_PRIMARY &&
+	    h->disk != DRBD_D_UP_TO_DATE)
+		return true;
+	return theirs & DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM &&
+	       own & ~theirs & DRBD_UUID_FLAG_STABLE &&
+	       h->role == DRBD_ROLE_SECONDARY &&
+	       h->peer_disk == DRBD_D_UP_TO_DATE;
+}
+
+/*
+ * Only repeat a resync whose end was missed if its source is UpToDate. If that
+ * rule has hidden UUID flags that matter, the source clears its bitmap UUID and
+ * retries, so that the next comparison gets to them.
  */
 static void filter_missed_finish(const struct drbd_handshake *h,
 				 struct drbd_handshake_result *r)
 {
-	u64 flags = h->c.flags | h->c.view->flags;
-
 	switch (r->d.rule) {
 	case DRBD_RULE_SOURCE_MISSED_FINISH:
 	case DRBD_RULE_SOURCE_PEER_MISSED_FINISH:
@@ -316,10 +331,10 @@ static void filter_missed_finish(const struct drbd_handshake *h,
 	default:
 		return;
 	}
-	if (r->d.strategy == DRBD_SOURCE_USE_BITMAP &&
-	    h->disk != DRBD_D_UP_TO_DATE) {
-		r->d.strategy = DRBD_NO_SYNC;
-		if (flags & DRBD_UUID_FLAG_CRASHED_PRIMARY && !h->dry_run &&
+	if (r->d.strategy == DRBD_SOURCE_USE_BITMAP) {
+		if (h->disk != DRBD_D_UP_TO_DATE)
+			r->d.strategy = DRBD_NO_SYNC;
+		if (missed_finish_hides_flags(h) && !h->dry_run &&
 		    h->c.connecting && h->c.missed == DRBD_MISSED_SOURCE) {
 			r->d.strategy = DRBD_RETRY_CONNECT;
 			r->d.fix = DRBD_FIX_FINISH_SELF;

@@ -169,6 +169,7 @@ struct drbd_read_counters {
  *   restarted while they stayed up [S]
  * @orphaned: peers that may lack writes of a lost Primary [S]
  * @lagged: by node id, the generation of which it may lack completed writes [S]
+ * @unflushed: likewise, but only if it has lost its write cache [S]
  * @write_failed: peers that may differ in a block that has failed here [S]
  * @synced: peers that need a resync from us despite an equal current UUID: they
  *   may lack data that we got by resync or wrote as Primary [S]
@@ -315,6 +316,7 @@ struct drbd_device {
 	u64 crash_owed;
 	u64 orphaned;
 	u64 lagged[DRBD_NODES];
+	u64 unflushed[DRBD_NODES];
 	u64 write_failed;
 	u64 synced;
 	unsigned int relays;
