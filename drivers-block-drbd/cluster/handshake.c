@@ -616,6 +616,11 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 		/* A peer without quorum may yet revert an unused UUID. */
 		pd->conn->hs.retry |= st->s.quorum_on && !pd->state.quorum &&
 				      drbd_req_state(dev)->old.have_quorum;
+		/* Our disk can resync the peer once it is attached again. */
+		pd->conn->hs.retry |=
+			drbd_uuid_equal(dev->uuids.current_uuid,
+					dev->uuids.exposed) &&
+			drbd_uuid_known(&dev->uuids, pd->uuids.current_uuid);
 		pd->conn->hs.disconnect = true;
 		break;
 	}

@@ -315,9 +315,28 @@ static bool missed_finish_hides_flags(const struct drbd_handshake *h)
 }
 
 /*
+ * Would the resync be repeated to an UpToDate Primary, which refuses that? The
+ * bits of the source must not stand for the writes of another Primary.
+ */
+static bool missed_finish_of_primary(const struct drbd_handshake *h,
+				     enum drbd_strategy strategy)
+{
+	if (!h->c.connecting || h->dry_run || h->role == h->peer_role ||
+	    h->disk != h->peer_disk || h->rr_conflict == DRBD_ASB_VIOLENTLY)
+		return false;
+	if (h->two_primaries || !h->stable ||
+	    !(h->c.view->flags & DRBD_UUID_FLAG_STABLE))
+		return false;
+	if (h->role == DRBD_ROLE_PRIMARY)
+		return strategy == DRBD_TARGET_USE_BITMAP;
+	return strategy == DRBD_SOURCE_USE_BITMAP;
+}
+
+/*
  * Only repeat a resync whose end was missed if its source is UpToDate. If that
  * rule has hidden UUID flags that matter, the source clears its bitmap UUID and
- * retries, so that the next comparison gets to them.
+ * retries, so that the next comparison gets to them. It does the same if the
+ * target is Primary.
  */
 static void filter_missed_finish(const struct drbd_handshake *h,
 				 struct drbd_handshake_result *r)
@@ -343,6 +362,11 @@ static void filter_missed_finish(const struct drbd_handshake *h,
 		   h->peer_disk != DRBD_D_UP_TO_DATE) {
 		r->d.strategy = DRBD_NO_SYNC;
 		r->clear_slot = true;
+	}
+	if (missed_finish_of_primary(h, r->d.strategy)) {
+		r->d.strategy = DRBD_RETRY_CONNECT;
+		if (h->c.missed == DRBD_MISSED_SOURCE)
+			r->d.fix = DRBD_FIX_FINISH_SELF;
 	}
 }
 
