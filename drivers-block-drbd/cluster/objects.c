@@ -388,6 +388,7 @@ struct drbd_device *drbd_device_create(struct drbd_resource *res, u32 minor,
 	init_rwsem(&dev->bm_size);
 	mutex_init(&dev->resizing);
 	dev->intervals = RB_ROOT_CACHED;
+	dev->ahead_writes = RB_ROOT;
 	drbd_actlog_init(dev);
 	INIT_LIST_HEAD(&dev->ready);
 	INIT_WORK(&dev->ready_work, drbd_request_work);

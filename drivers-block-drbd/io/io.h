@@ -105,6 +105,7 @@ struct drbd_interval *drbd_interval_next(struct drbd_device *dev, u64 sector,
  * @log: entry in the transfer log, or empty
  *   Afterwards in &drbd_resource.peer_acks, as @entry may still be in use.
  * @writes: entry in &drbd_resource.writes, or empty
+ * @ahead: node in &drbd_device.ahead_writes, or empty
  * @entry: entry in the list on which the request is waiting, if any
  * @released: aborted and finished with; freed when the disk completes it
  * @held: we hold references to the pages in @bvecs
@@ -135,6 +136,7 @@ struct drbd_req {
 	struct hlist_node hash;
 	struct list_head log;
 	struct list_head writes;
+	struct rb_node ahead;
 	struct list_head entry;
 	bool released;
 	bool held;
@@ -319,6 +321,7 @@ int drbd_send_block(struct drbd_connection *conn, u32 number, int volume,
 		    u32 bytes, unsigned int flags);
 void drbd_ahead_check(struct drbd_connection *conn, struct drbd_device *dev);
 void drbd_ahead_work(struct work_struct *work);
+u64 drbd_ahead_merge(struct drbd_req *req);
 void drbd_ahead_check_drained(struct drbd_connection *conn);
 void drbd_ahead_reset(struct drbd_connection *conn);
 

@@ -55,6 +55,7 @@ struct drbd_req *drbd_req_alloc(gfp_t gfp)
 		return NULL;
 	memset(req, 0, sizeof(*req));
 	INIT_LIST_HEAD(&req->log);
+	RB_CLEAR_NODE(&req->ahead);
 	INIT_LIST_HEAD(&req->writes);
 	INIT_LIST_HEAD(&req->entry);
 	return req;
@@ -528,6 +529,7 @@ static u32 drbd_req_complete(struct drbd_req *req)
 static u32 drbd_req_queue_oos(struct drbd_req *req, u32 newly)
 {
 	struct drbd_resource *res = req->dev->res;
+	u64 merged = drbd_ahead_merge(req);
 	u32 fx = 0;
 	int i;
 
@@ -542,6 +544,8 @@ static u32 drbd_req_queue_oos(struct drbd_req *req, u32 newly)
 		sp = drbd_states_pd(&res->st, i, req->dev->volume);
 		event = drbd_request_oos_event(sp ? sp->old.repl : DRBD_R_OFF,
 					       slot >= 0 && newly & BIT(slot));
+		if (merged & drbd_node_mask(i))
+			event = DRBD_REQ_EV_OUT_OF_SYNC_SKIP;
 		fx |= drbd_request_event(&req->r, event, i, false);
 		res->senders_due |= drbd_node_mask(i);
 	}
@@ -713,6 +717,8 @@ static void drbd_log_remove(struct drbd_req *req)
 	rcu_read_unlock();
 	if (unlikely(req->lacking))
 		drbd_req_mark_lagged(req);
+	if (!RB_EMPTY_NODE(&req->ahead))
+		rb_erase(&req->ahead, &req->dev->ahead_writes);
 	list_del_init(&req->log);
 	list_del_init(&req->writes);
 	if (req->r.state & DRBD_REQ_WRITE && list_empty(&res->writes))

@@ -1237,6 +1237,60 @@ void drbd_ahead_work(struct work_struct *work)
 				      drbd_rv_text(rv));
 }
 
+static int drbd_ahead_cmp(struct rb_node *new, const struct rb_node *old)
+{
+	const struct drbd_req *a = rb_entry(new, struct drbd_req, ahead);
+	const struct drbd_req *b = rb_entry(old, struct drbd_req, ahead);
+
+	if (a->sector != b->sector)
+		return a->sector < b->sector ? -1 : 1;
+	return (int)a->r.size - (int)b->r.size;
+}
+
+/* The peers that are Behind and have yet to be sent P_OUT_OF_SYNC for @req */
+static u64 drbd_ahead_unsent(struct drbd_req *req)
+{
+	struct drbd_device *dev = req->dev;
+	u64 nodes = 0;
+	int i;
+
+	drbd_request_for_each_peer(&req->r, i) {
+		const struct drbd_state_pd *sp;
+
+		if (!(req->r.net[i] & DRBD_REQ_NET_OUT_OF_SYNC) ||
+		    req->r.net[i] & DRBD_REQ_NET_SENDING)
+			continue;
+		sp = drbd_states_pd(&dev->res->st, i, dev->volume);
+		if (sp && sp->old.repl == DRBD_R_AHEAD)
+			nodes |= drbd_node_mask(i);
+	}
+	return nodes;
+}
+
+/*
+ * Keep rewrites from flooding a congested link. @req is done, so a
+ * P_OUT_OF_SYNC for the same range that is still queued covers it too.
+ * Returns the peers for which there is one.
+ */
+u64 drbd_ahead_merge(struct drbd_req *req)
+{
+	struct rb_root *root = &req->dev->ahead_writes;
+	u64 merged, nodes = drbd_ahead_unsent(req);
+	struct rb_node *old;
+
+	lockdep_assert_held(&req->dev->res->st.lock);
+
+	old = nodes ? rb_find_add(&req->ahead, root, drbd_ahead_cmp) : NULL;
+	if (!old)
+		return 0;
+	merged = drbd_ahead_unsent(rb_entry(old, struct drbd_req, ahead));
+	if (nodes & ~merged) {
+		rb_replace_node(old, &req->ahead, root);
+		RB_CLEAR_NODE(old);
+	}
+	return merged;
+}
+
 /* Delay before leaving Ahead, to avoid flapping with each burst */
 #define AHEAD_EXIT_MS	1000
 

@@ -140,6 +140,8 @@ struct drbd_read_counters {
  * @md_changes: counts changes of the metadata flags [S]
  * @md_settled: @md_changes when the on-disk bitmap last covered everything in
  *   the activity log [S]
+ * @ahead_writes: by range, the last logged write with a P_OUT_OF_SYNC of its
+ *   own in Ahead mode [S]
  * @intervals: interval tree of in-flight I/O [S]
  * @interval_serial: serial number of the last interval inserted [S]
  * @intervals_waiting: number of blocked @intervals [S]
@@ -288,6 +290,7 @@ struct drbd_device {
 	u64 outdating_since;
 	u32 md_changes;
 	u32 md_settled;
+	struct rb_root ahead_writes;
 	struct rb_root_cached intervals;
 	u64 interval_serial;
 	unsigned int intervals_waiting;
