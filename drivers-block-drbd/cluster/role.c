@@ -569,6 +569,7 @@ static enum drbd_rv __drbd_set_role(struct drbd_resource *res,
 				    struct drbd_local_change *own,
 				    struct drbd_cmd *cmd)
 {
+	unsigned int quick = DRBD_QUICK_RETRIES;
 	enum drbd_role_step step;
 	enum drbd_rv rv;
 	unsigned long changes;
@@ -586,7 +587,14 @@ static enum drbd_rv __drbd_set_role(struct drbd_resource *res,
 		before = drbd_count_up_to_date(res);
 		changes = READ_ONCE(res->st.changes);
 		rv = drbd_try_set_role(res, role, own);
-		step = drbd_role_next_step(role, rv);
+		if (rv == DRBD_SS_CONCURRENT_ST_CHG && quick) {
+			/* These retries do not count as tries. */
+			own->req.attempt--;
+			own->ms >>= quick--;
+			step = DRBD_ROLE_BACK_OFF;
+		} else {
+			step = drbd_role_next_step(role, rv);
+		}
 		if (step == DRBD_ROLE_WAIT_DISK) {
 			drbd_states_flush(&res->st);
 			drbd_promote_wait_settled(res);

@@ -1082,7 +1082,8 @@ static void drbd_twopc_empty_work(struct work_struct *work)
 	cl->empty_running = true;
 	spin_unlock_irq(&res->st.lock);
 	own.cause = own.resume ? "primary-resume" : "lost-peer";
-	own.req.attempt = cl->attempt;
+	/* I/O may be held for this one, so limit the backoff. */
+	own.req.attempt = min(cl->attempt, 1U);
 	rv = drbd_change_cluster(res, &own);
 	up(&res->change);
 	spin_lock_irq(&res->st.lock);
@@ -1092,11 +1093,14 @@ static void drbd_twopc_empty_work(struct work_struct *work)
 	 * the unresponsive peer.
 	 */
 	if (rv == DRBD_SS_TIMEOUT || rv == DRBD_SS_CONCURRENT_ST_CHG) {
-		/* I/O may be held for this one, so limit the backoff. */
-		cl->attempt = min(own.req.attempt, 1U);
 		cl->empty_due |= !own.resume;
 		cl->resume_due |= own.resume;
 		delay = get_random_u32_below(own.ms + 1);
+		if (cl->attempt < DRBD_QUICK_RETRIES) {
+			if (rv == DRBD_SS_CONCURRENT_ST_CHG)
+				delay >>= DRBD_QUICK_RETRIES - cl->attempt;
+			cl->attempt++;
+		}
 	} else {
 		cl->attempt = 0;
 		if (!own.resume && !cl->empty_due)

@@ -115,6 +115,14 @@ enum drbd_twopc_scope drbd_twopc_scope(int me, const struct drbd_twopc_msg *msg,
 				       bool known_volume);
 bool drbd_twopc_commit_sent_first(const struct drbd_twopc_msg *msg);
 enum drbd_rv drbd_twopc_check_primaries(const struct drbd_twopc_primaries *p);
+
+/*
+ * All survivors start a transaction when a node is lost. These collide, but end
+ * within a few round trips, and a failover waits for them. So the backoff takes
+ * this many doublings to reach its usual length.
+ */
+#define DRBD_QUICK_RETRIES	6
+
 unsigned int drbd_twopc_backoff_ms(unsigned int retry_timeout,
 				   unsigned int connections,
 				   unsigned int attempt);

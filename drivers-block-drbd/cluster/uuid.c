@@ -942,7 +942,11 @@ static bool drbd_recheck_suffices(struct drbd_peer_device *pd,
 	struct drbd_device *dev = pd->dev;
 	u64 missed = dev->crash_owed | dev->orphaned | dev->left_out;
 	int node = pd->conn->node_id;
+	u32 slot = drbd_bm_slot_mask(dev->uuids.slots[node].bitmap_index);
 
+	/* An area that this handshake has added is bound to differ. */
+	if (pd->size_retries && READ_ONCE(dev->bm.grown) & slot)
+		return false;
 	return pd->conn->link.version >= DRBD_PROTO_KEEP_BITS &&
 	       !pd->resync.recheck.differs &&
 	       pd->state.disk == DRBD_D_UP_TO_DATE &&
