@@ -156,6 +156,40 @@ def test_detached_while_a_crashed_primary_returns(cluster):
     assert not resource.differences(lab.nodes)
 
 
+def test_detached_node_meets_an_older_disk(cluster):
+    """It refuses that disk, but keeps trying, as its own disk can resync it."""
+    lab, resource = bring_up(cluster, 2, disk=FAST, capture=False)
+    skip_initial_sync(lab, resource)
+    resource.primary(lab[0])
+    lab[1].sh("drbdadm disconnect --force r0")
+    lab[0].sh(WRITE)
+    resource.secondary(lab[0])
+    lab[0].sh("drbdadm detach r0")
+    lab[1].sh("drbdadm connect r0")
+    lab[0].wait_until("dmesg | grep -q 'but we need'")
+    lab[0].sh("drbdadm attach r0")
+    in_sync(lab, resource)
+    assert not resource.differences(lab.nodes)
+
+
+def test_primary_is_resynced_while_a_node_is_away(cluster):
+    """That node still has a bitmap UUID for the Primary, which must not pass for the missed end of a resync."""
+    lab, resource = bring_up(cluster, disk=FAST, capture=False)
+    skip_initial_sync(lab, resource)
+    resource.primary(lab[0])
+    lab[0].sh(f"drbdadm detach r0 && {WRITE}")
+    lab[2].kill()
+    for node in lab[0], lab[1]:
+        wait_view(resource, node, lambda seen: seen[2]["node2"][0] == "Connecting", "has not lost node2")
+    lab[0].sh("drbdadm attach r0")
+    in_sync(lab, resource, [lab[0], lab[1]])
+    lab[2].start()
+    resource.install([lab[2]])
+    resource.up([lab[2]])
+    in_sync(lab, resource)
+    assert not resource.differences(lab.nodes)
+
+
 def test_outdated_disk_meets_newer_data(cluster):
     """The Primary attaches a disk that is as old, and gets it synced. That does not make the Outdated one good."""
     lab, resource = bring_up(cluster, disk=FAST)

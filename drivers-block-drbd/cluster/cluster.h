@@ -313,6 +313,7 @@ void drbd_forget_outdated_peers(struct drbd_device *dev, u64 nodes);
 void drbd_handshake_applied(struct drbd_resource *res);
 bool drbd_peer_uuids_expected(struct drbd_connection *conn, bool *connecting);
 void drbd_uuids_reevaluate_state(struct drbd_peer_device *pd, bool exposed);
+bool drbd_must_meet_disk_first(struct drbd_peer_device *pd);
 bool drbd_uuid_comparison_missed(struct drbd_peer_device *pd,
 				 enum drbd_repl repl);
 void drbd_outdate_older_disk(struct drbd_peer_device *pd);

@@ -958,6 +958,45 @@ static bool drbd_recheck_suffices(struct drbd_peer_device *pd,
 }
 
 /*
+ * Connecting to a diskless Primary makes our Outdated disk UpToDate. But after
+ * a reboot, marked blocks may have been lost with the write cache. Returns true
+ * if one of that Primary's disks must resync them first. The Primary cannot
+ * tell whether one has, so drbd_peer_lagged() admits any Outdated disk.
+ */
+bool drbd_must_meet_disk_first(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_uuid_env env;
+	bool marked = false;
+	int n;
+
+	/* Before 119, the two disks may never agree on the source. */
+	if (pd->conn->link.version < 119)
+		return false;
+	guard(spinlock_irq)(&dev->res->st.lock);
+	drbd_volume_uuid_env(dev, &env);
+	if (env.disk != DRBD_D_OUTDATED || !pd->uuids_valid ||
+	    pd->state.role != DRBD_ROLE_PRIMARY ||
+	    pd->state.disk != DRBD_D_DISKLESS ||
+	    !drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.current_uuid))
+		return false;
+	for (n = 0; n < DRBD_NODES; n++) {
+		struct drbd_peer_device *other = drbd_device_peer(dev, n);
+
+		if (drbd_peer_weak_nodes(pd) & drbd_node_mask(n))
+			continue;
+		if (env.peer[n].disk == DRBD_D_UP_TO_DATE)
+			return false;
+		if (drbd_uuid_connected(&env.peer[n]))
+			continue;
+		/* We may have met the Primary before the disk was attached. */
+		if (!pd->conn->connects || (other && !other->conn->connects))
+			marked |= drbd_oos_from_writes(dev, n);
+	}
+	return marked;
+}
+
+/*
  * Has the peer stayed up while this Secondary restarted? With protocol C, it
  * then has all completed writes of this generation, and must stay UpToDate.
  * DRBD_UUID_FLAG_CRASHED_PRIMARY makes such a peer the source.

@@ -1000,10 +1000,21 @@ void drbd_outgoing_stop(struct drbd_connection *conn)
 	mutex_unlock(&conn->out.acking);
 }
 
-/*
- * The lost @node may have acknowledged writes that are only in its cache. With
- * protocol A, it may also lack writes that another peer acks.
- */
+/* The lost @node may have acknowledged writes that are only in its cache. */
+void drbd_note_unflushed(struct drbd_resource *res, int node)
+{
+	struct drbd_req *req;
+
+	list_for_each_entry(req, &res->writes, writes) {
+		struct drbd_device *dev = req->dev;
+
+		if (req->r.net[node] & DRBD_REQ_NET_OK &&
+		    !(req->r.net[node] & DRBD_REQ_NET_DONE))
+			dev->unflushed[node] = req->uuid ?: dev->uuids.exposed;
+	}
+}
+
+/* With protocol A, the lost @node may lack writes that another peer acks. */
 static void drbd_note_lagging_peer(struct drbd_resource *res, int node)
 {
 	const u16 acks = DRBD_REQ_EXP_RECV_ACK | DRBD_REQ_EXP_WRITE_ACK;
@@ -1015,9 +1026,6 @@ static void drbd_note_lagging_peer(struct drbd_resource *res, int node)
 		struct drbd_device *dev = req->dev;
 		struct drbd_peer_device *pd = drbd_device_peer(dev, node);
 
-		if (req->r.net[node] & DRBD_REQ_NET_OK &&
-		    !(req->r.net[node] & DRBD_REQ_NET_DONE))
-			dev->unflushed[node] = req->uuid ?: dev->uuids.exposed;
 		if (!pd || (req->r.net[node] & mask) != DRBD_REQ_EXP_BARRIER_ACK)
 			continue;
 		drbd_request_for_each_peer(&req->r, other) {
@@ -1040,6 +1048,7 @@ void drbd_outgoing_lost(struct drbd_connection *conn)
 
 	spin_lock_irq(&res->st.lock);
 	drbd_peer_ack_lost(res, conn->node_id);
+	drbd_note_unflushed(res, conn->node_id);
 	drbd_note_lagging_peer(res, conn->node_id);
 	while ((req = drbd_sender_peek(conn)))
 		drbd_req_event(req, DRBD_REQ_EV_SEND_CANCEL, conn->node_id,
