@@ -108,6 +108,7 @@ static void drbd_state_refresh_peer(struct drbd_states *st,
 	sp->bitmap = pd->conf.bitmap;
 	sp->uuids_received = pd->uuids_valid;
 	sp->current_uuid = pd->uuids_valid ? pd->uuids.current_uuid : 0;
+	sp->peer_oos_bits = pd->uuids_valid ? pd->uuids.dirty_bits : 0;
 	sp->is_target = sp->old.repl == DRBD_R_ESTABLISHED &&
 			drbd_repl_is_target(pd->state.conn) &&
 			!drbd_conn_is_84(pd->conn);

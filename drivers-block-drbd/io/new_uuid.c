@@ -145,12 +145,16 @@ static bool drbd_new_uuid_diskless(struct drbd_device *dev, bool forced)
 						 dev->res->epoch.nr);
 	}
 	exposed = dev->uuids.exposed;
-	/* Keep UUIDs in flight from undoing this; see drbd_uuid_store(). */
+	/*
+	 * Keep UUIDs in flight from undoing this; see drbd_uuid_store(). But an
+	 * attaching disk must be compared by the UUIDs that were sent for it.
+	 */
 	xa_for_each(&dev->res->connections, node, conn) {
 		struct drbd_peer_device *pd =
 			xa_load(&conn->peer_devices, dev->volume);
 
-		if (pd && tell & drbd_node_mask(node))
+		if (pd && tell & drbd_node_mask(node) &&
+		    env.disk != DRBD_D_NEGOTIATING)
 			pd->told = (struct drbd_uuids_sent) {
 				.current_uuid = exposed,
 			};

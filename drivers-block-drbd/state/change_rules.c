@@ -547,7 +547,7 @@ static void upgrade_outdated_disk(const struct rule_ctx *at)
 	      !drbd_state_peer_is_primary(at->s))) &&
 	    pd->uuids_received && pd->stable &&
 	    (pd->old.repl < DRBD_R_ESTABLISHED ||
-	     (!pd->oos_bits &&
+	     (!pd->oos_bits && !pd->peer_oos_bits &&
 	      (pd->old.got_stable || pd->old.disk == DRBD_D_OUTDATED) &&
 	      drbd_uuid_equal(pd->current_uuid, at->dev->current_uuid)) ||
 	     peer_attached_same_uuid(at)))

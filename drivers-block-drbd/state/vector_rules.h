@@ -223,6 +223,7 @@ struct drbd_state_pd {
 	u64 current_uuid;	/* the peer's current UUID */
 	u64 bitmap_uuid;	/* local bitmap UUID for the peer */
 	u64 oos_bits;		/* out-of-sync bits for the peer */
+	u64 peer_oos_bits;	/* those that it has reported for this node */
 	/* on a diskless Secondary: mask of the peers with newer data; else 0 */
 	u64 newer_peers;
 	bool bitmap;		/* the peer may have a disk ("bitmap yes") */
