@@ -536,7 +536,9 @@ void drbd_uuid_received_new_current(struct drbd_uuids *ids,
 		if (!is_sync_target_of(&env->peer[n]))
 			continue;
 		result->views_only = true;
-		if (env->peer[n].uuids && !(weak & drbd_node_mask(n)))
+		/* The source may have reported an even later UUID already. */
+		if (env->peer[n].uuids && !(weak & drbd_node_mask(n)) &&
+		    !drbd_peer_is_past(&env->peer[n], uuid))
 			drbd_peer_uuids_advance(env->peer[n].uuids, uuid);
 	}
 	if (!result->views_only) {
