@@ -307,6 +307,27 @@ static void drbd_set_peer_up_to_date(struct drbd_peer_device *pd)
 	drbd_change_end(&chg);
 }
 
+/* @pd may be older, but the last to show that it lacks the exposed UUID. */
+static bool drbd_exposed_revert_any(struct drbd_peer_device *pd,
+				    struct drbd_uuid_env *env)
+{
+	struct drbd_device *dev = pd->dev;
+	unsigned int n;
+
+	if (drbd_exposed_revert(pd, env))
+		return true;
+	if (env->role != DRBD_ROLE_PRIMARY)
+		return false;
+	for (n = 0; n < DRBD_NODES; n++) {
+		pd = drbd_device_peer(dev, n);
+		if (pd && drbd_uuid_connected(&env->peer[n]) &&
+		    env->peer[n].disk >= DRBD_D_OUTDATED &&
+		    drbd_exposed_revert(pd, env))
+			return true;
+	}
+	return false;
+}
+
 /*
  * A disk that is not UpToDate ignores the new UUID of a diskless Primary. If
  * all did, distrust_peer() would keep them Consistent on that node for good.
@@ -329,14 +350,7 @@ drbd_trust_peers_again(struct drbd_peer_device *pd, bool exposed)
 	if (env.disk != DRBD_D_DISKLESS ||
 	    (env.role == DRBD_ROLE_PRIMARY && drbd_io_state(dev)->accessible))
 		return 0;
-	exposed = exposed || drbd_exposed_revert(pd, &env);
-	/* @pd may be older, but the last to show that it lacks the UUID. */
-	for (n = 0; n < DRBD_NODES && env.role == DRBD_ROLE_PRIMARY; n++) {
-		pd = drbd_device_peer(dev, n);
-		if (!exposed && pd && drbd_uuid_connected(&env.peer[n]) &&
-		    env.peer[n].disk >= DRBD_D_OUTDATED)
-			exposed = drbd_exposed_revert(pd, &env);
-	}
+	exposed = exposed || drbd_exposed_revert_any(pd, &env);
 	if (!exposed && env.role == DRBD_ROLE_PRIMARY)
 		return 0;
 	st->ops->refresh(st);

@@ -685,6 +685,25 @@ bool drbd_resync_check_grow_source(struct drbd_peer_device *pd)
 	return false;
 }
 
+/* Returns false if the start is postponed or dropped. Needs the state lock. */
+static bool drbd_resync_may_start(struct drbd_peer_device *pd, bool target)
+{
+	bool grow = target && drbd_pd_repl(pd) == DRBD_R_ESTABLISHED;
+	struct drbd_resync *r = &pd->resync;
+
+	if (grow && r->start_direct && drbd_resync_uuid_is_late(pd) &&
+	    time_before(jiffies, r->start_due + LATE_UUID_TIMEOUT)) {
+		/* Another probe would move the deadline. */
+		r->recheck.served = true;
+		r->todo |= DRBD_RESYNC_START;
+		drbd_resync_kick(pd, START_BUSY_MS);
+		return false;
+	}
+	if (drbd_resync_start_obsolete(pd))
+		return false;
+	return !grow || drbd_resync_check_grow_source(pd);
+}
+
 /* The caller holds a disk reference. */
 static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 					   bool target)
@@ -706,20 +725,8 @@ static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 		drbd_sync_uuid_create(pd);
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "start-resync";
-	if (target && drbd_pd_repl(pd) == DRBD_R_ESTABLISHED && r->start_direct &&
-	    drbd_resync_uuid_is_late(pd) &&
-	    time_before(jiffies, r->start_due + LATE_UUID_TIMEOUT)) {
-		/* Another probe would move the deadline. */
-		r->recheck.served = true;
-		r->todo |= DRBD_RESYNC_START;
-		drbd_resync_kick(pd, START_BUSY_MS);
-		drbd_change_cancel(&chg);
-		return;
-	}
 	/* As source, we may have served the whole resync in the meantime. */
-	if (drbd_resync_start_obsolete(pd) ||
-	    (target && drbd_pd_repl(pd) == DRBD_R_ESTABLISHED &&
-	     !drbd_resync_check_grow_source(pd))) {
+	if (!drbd_resync_may_start(pd, target)) {
 		drbd_change_cancel(&chg);
 		return;
 	}

@@ -891,6 +891,19 @@ static bool drbd_thin_rate_exceeded(struct drbd_peer_device *pd, u64 elapsed)
 	return r->thin_bytes > rate;
 }
 
+/* A request for less than a bitmap block would never clear its bit. */
+static bool drbd_resync_check_request_size(struct drbd_peer_device *pd)
+{
+	const struct drbd_resync *r = &pd->resync;
+
+	if (r->scan.max_size >> r->scan.own_shift)
+		return true;
+	drbd_err(pd, "protocol %u cannot resync bitmap blocks of %u KiB\n",
+		 pd->conn->link.version, 1U << (r->scan.own_shift - 10));
+	drbd_conn_lost(pd->conn, DRBD_C_DISCONNECTING);
+	return false;
+}
+
 /* The caller holds a disk reference. */
 static void drbd_resync_make_requests(struct drbd_peer_device *pd)
 {
@@ -903,14 +916,8 @@ static void drbd_resync_make_requests(struct drbd_peer_device *pd)
 	u64 next;
 
 	drbd_resync_init_scan(pd);
-	/* A request for less than a bitmap block would never clear its bit. */
-	if (!(r->scan.max_size >> r->scan.own_shift)) {
-		drbd_err(pd, "protocol %u cannot resync bitmap blocks of %u KiB\n",
-			 pd->conn->link.version,
-			 1U << (r->scan.own_shift - 10));
-		drbd_conn_lost(pd->conn, DRBD_C_DISCONNECTING);
+	if (!drbd_resync_check_request_size(pd))
 		return;
-	}
 	drbd_transport_stats(pd->conn->transport, DRBD_DATA_STREAM, &stats);
 	spin_lock_irq(&pd->dev->res->st.lock);
 	/*
