@@ -330,10 +330,11 @@ def rest(lab, cut):
     for _ in lab[0].polls(120, 0.1):
         texts = [clean(text) for text in lab.all(look)]
         calls = [re.findall(r"helper command: .*", node.console.read_text(errors="replace")) for node in lab]
-        if texts == last and at_rest(texts, cut) and \
+        # A helper may end between the two looks, so the states only count if it had ended in the round before.
+        if (texts, calls) == last and at_rest(texts, cut) and \
                 all(2 * sum("exit code" in call for call in some) == len(some) for some in calls):
             break
-        last = texts
+        last = texts, calls
     return texts
 
 

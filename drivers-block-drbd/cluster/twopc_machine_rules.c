@@ -1197,8 +1197,9 @@ static void twopc_prepare_apply(const struct drbd_twopc *tp,
 	if (env->primary ? !drbd_twopc_is_connect(msg) : env->empty_pending)
 		primaries &= initiator;
 	apply->outdate = primaries;
-	/* The initiator outdates itself, as we are a far Primary to it. */
-	apply->peer_outdated = bystander && empty && env->primary &&
+	/* An initiator that asks a Primary through others outdates itself. */
+	apply->peer_outdated = empty && env->primary &&
+			       !((tp->parents | env->connected) & initiator) &&
 			       !incapable && !(end->primary_nodes & initiator);
 }
 
