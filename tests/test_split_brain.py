@@ -117,6 +117,18 @@ def test_slow_helper_on_one_node(cluster):
     finish(lab, resource)
 
 
+@pytest.mark.parametrize("victim", ["younger", pytest.param("older", marks=pytest.mark.long)])
+def test_split_brain_policy_by_age(cluster, victim):
+    """The older Primary is the one that had the role at the cut. The victim writes more, so a count would spare it."""
+    lab, resource = prepare(cluster, net={"after-sb-0pri": f"discard-{victim}-primary"})
+    for older in lab:
+        winner = older.number if victim == "younger" else 1 - older.number
+        resource.primary(older)
+        before = diverge(lab, resource, {winner: 3, 1 - winner: 9})
+        lab.heal(0, 1)
+        follows(lab, resource, winner, before)
+
+
 @long
 def test_split_brain_policies(cluster):
     """Policies decide by who has changed less, and by who is Primary."""

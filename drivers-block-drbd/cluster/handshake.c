@@ -1115,7 +1115,10 @@ static noinline_for_stack bool drbd_peer_superseded(struct drbd_peer_device *pd)
 	struct drbd_uuid_env env;
 
 	drbd_volume_uuid_env(dev, &env);
-	return env.role == DRBD_ROLE_SECONDARY && pd->uuids_valid &&
+	/* No UUIDs have arrived, or the volume is being deleted. */
+	if (!env.peer[pd->conn->node_id].uuids)
+		return false;
+	return env.role == DRBD_ROLE_SECONDARY &&
 	       !drbd_state_peer_is_primary(&dev->res->st.s) &&
 	       drbd_uuid_data_accessible(&env) &&
 	       !drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.exposed) &&

@@ -117,7 +117,7 @@ void drbd_conn_lost(struct drbd_connection *conn, enum drbd_cstate why)
 /* Drop the connection, and log @reason unless it is already going down. */
 void drbd_reconnect(struct drbd_connection *conn, const char *reason)
 {
-	if (!drbd_transport_aborted(conn->transport))
+	if (drbd_conn_cstate(conn) >= DRBD_C_CONNECTING)
 		drbd_warn(conn, "%s; reconnecting\n", reason);
 	drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
 }
