@@ -563,6 +563,37 @@ static enum drbd_role_step drbd_role_fence_peers(struct drbd_resource *res,
 	return step;
 }
 
+static u64 drbd_peers_in_role(struct drbd_resource *res,
+			      enum drbd_node_role role)
+{
+	const struct drbd_state_vector *s = &res->st.s;
+	unsigned int c;
+	u64 nodes = 0;
+
+	guard(spinlock_irq)(&res->st.lock);
+	for (c = 0; c < s->nconn; c++) {
+		if (s->conn[c].old.peer_role == role)
+			nodes |= drbd_node_mask(s->conn[c].node_id);
+	}
+	return nodes;
+}
+
+static bool drbd_peers_demoted(struct drbd_resource *res, u64 peers)
+{
+	return peers &&
+	       !(peers & ~drbd_peers_in_role(res, DRBD_ROLE_SECONDARY));
+}
+
+/* Wait until @peers are demoted, or until a dead Primary has been detected. */
+static void drbd_wait_other_primaries(struct drbd_resource *res, u64 peers)
+{
+	unsigned int ms = max(drbd_max_ping_ms(res), 10U);
+
+	wait_event_interruptible_timeout(res->st.wait,
+					 drbd_peers_demoted(res, peers),
+					 msecs_to_jiffies(ms));
+}
+
 /* @own supplies the cause, and returns the details of a refusal. */
 static enum drbd_rv __drbd_set_role(struct drbd_resource *res,
 				    struct drbd_role_change *role,
@@ -574,6 +605,7 @@ static enum drbd_rv __drbd_set_role(struct drbd_resource *res,
 	enum drbd_rv rv;
 	unsigned long changes;
 	unsigned int before;
+	u64 primaries;
 	bool improved;
 	bool unknown;
 
@@ -586,6 +618,7 @@ static enum drbd_rv __drbd_set_role(struct drbd_resource *res,
 			drbd_forget_revived_peers(res);
 		before = drbd_count_up_to_date(res);
 		changes = READ_ONCE(res->st.changes);
+		primaries = drbd_peers_in_role(res, DRBD_ROLE_PRIMARY);
 		rv = drbd_try_set_role(res, role, own);
 		if (rv == DRBD_SS_CONCURRENT_ST_CHG && quick) {
 			/* These retries do not count as tries. */
@@ -621,8 +654,7 @@ static enum drbd_rv __drbd_set_role(struct drbd_resource *res,
 				return DRBD_SS_INTERRUPTED;
 			break;
 		case DRBD_ROLE_WAIT_PING:
-			/* By then, a dead peer has been detected. */
-			msleep_interruptible(max(drbd_max_ping_ms(res), 10U));
+			drbd_wait_other_primaries(res, primaries);
 			if (!drbd_role_prepare_attempt(res, role->primary))
 				return DRBD_SS_INTERRUPTED;
 			break;

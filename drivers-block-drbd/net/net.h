@@ -141,6 +141,7 @@ void drbd_reconnect(struct drbd_connection *conn, const char *reason);
 void drbd_ping_work(struct work_struct *work);
 void drbd_probe_work(struct work_struct *work);
 void drbd_ping_ack_work(struct work_struct *work);
+bool drbd_drain_control(struct drbd_connection *conn);
 bool drbd_ping_peer(struct drbd_connection *conn);
 bool drbd_ping_peers(struct drbd_resource *res);
 

@@ -502,6 +502,7 @@ int drbd_conn_negotiate(struct drbd_connection *conn)
 	WRITE_ONCE(conn->pings, atomic_read(&conn->pings_wanted));
 	clear_bit(DRBD_CONN_PEER_LEAVING, &conn->flags);
 	clear_bit(DRBD_CONN_FORCED, &conn->flags);
+	clear_bit(DRBD_CONN_CONTROL_CLOSED, &conn->flags);
 	drbd_set_recv_timeout(conn, 4);
 	drbd_transport_set_rcvtimeo(conn->transport, DRBD_CONTROL_STREAM,
 				    READ_ONCE(conn->conf.ping_int) * HZ);
@@ -691,6 +692,8 @@ static void drbd_recv_control_event(struct drbd_transport *transport,
 			drbd_warn(conn, "meta connection shut down by peer.\n");
 			drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
 		}
+		set_bit(DRBD_CONN_CONTROL_CLOSED, &conn->flags);
+		wake_up_all(&conn->wait);
 		return;
 	}
 	/*
@@ -794,12 +797,35 @@ void drbd_ping_ack_work(struct work_struct *work)
 				 NULL, 0);
 }
 
+static bool drbd_ping_done(struct drbd_connection *conn, unsigned int request)
+{
+	return (int)(READ_ONCE(conn->pings) - request) >= 0 ||
+	       drbd_conn_cstate(conn) != DRBD_C_CONNECTED;
+}
+
 static bool drbd_wait_ping_ack(struct drbd_connection *conn,
 			       unsigned int request)
 {
 	return !wait_event_interruptible(conn->wait,
-					 (int)(READ_ONCE(conn->pings) - request) >= 0 ||
-					 drbd_conn_cstate(conn) != DRBD_C_CONNECTED);
+					 drbd_ping_done(conn, request));
+}
+
+/*
+ * Wait for what the peer has sent on the control stream. Unlike a plain ping,
+ * this does not prove it alive: a leaving peer closes that stream, and stays
+ * Connected until the receiver has read its COMMIT. Returns false on a signal.
+ */
+bool drbd_drain_control(struct drbd_connection *conn)
+{
+	unsigned int request;
+
+	if (drbd_conn_cstate(conn) != DRBD_C_CONNECTED)
+		return true;
+	request = drbd_request_ping(conn);
+	return !wait_event_interruptible(conn->wait,
+					 drbd_ping_done(conn, request) ||
+					 test_bit(DRBD_CONN_CONTROL_CLOSED,
+						  &conn->flags));
 }
 
 /* Like drbd_ping_peers(), for one peer. */

@@ -566,7 +566,7 @@ int drbd_resync_finish_source(struct drbd_peer_device *pd)
 	do {
 		if (wait_event_interruptible(dev->res->st.wait,
 					     !drbd_uuids_frozen(dev)) ||
-		    !drbd_ping_peer(pd->conn))
+		    !drbd_drain_control(pd->conn))
 			return -EINTR;
 	} while (drbd_uuids_frozen(dev));
 	if (!drbd_resync_finish_state_change(pd, 0, &input))

@@ -367,6 +367,7 @@ static void drbd_bitmap_received(struct drbd_peer_device *pd)
 		r->todo |= DRBD_RESYNC_REPLY_BITMAP;
 		r->start_target = true;
 		r->rx_time = jiffies;
+		r->wait_logged = false;
 		r->rx_done = true;
 		drbd_ov_bitmap_received(pd);
 	} else if (repl == DRBD_R_WF_BITMAP_S) {
@@ -917,8 +918,13 @@ static bool drbd_target_awaits_primary(struct drbd_peer_device *pd)
 		    s->conn[c].old.cstate != DRBD_C_STANDALONE &&
 		    s->conn[c].old.cstate != DRBD_C_CONNECTED &&
 		    time_before(jiffies, pd->resync.rx_time +
-					 peer->conn->conf.connect_int * HZ))
+					 peer->conn->conf.connect_int * HZ)) {
+			if (!pd->resync.wait_logged)
+				drbd_info(pd, "resync waits up to %u s for the connection to node %d, the source's Primary\n",
+					  peer->conn->conf.connect_int, node);
+			pd->resync.wait_logged = true;
 			return true;
+		}
 	}
 	return false;
 }

@@ -41,6 +41,7 @@ struct drbd_send_batch;
 #define DRBD_CONN_PEER_TENTATIVE	7 /* the peer asked for a dry run */
 #define DRBD_CONN_TRANSPORT_OPEN	8 /* the transport may have sockets */
 #define DRBD_CONN_CLEANED_UP		9 /* lost; only its helper is left */
+#define DRBD_CONN_CONTROL_CLOSED	10 /* by the peer */
 
 /* Reconciliation state after losing a Primary */
 struct drbd_reconcile_peer {
@@ -403,6 +404,7 @@ struct drbd_resync {
 	/* all of it has been received, the resync has not started */
 	bool rx_done;
 	unsigned long rx_time;	/* target: when that was, in jiffies */
+	bool wait_logged;	/* by drbd_target_awaits_primary() */
 	bool exchanged;		/* we became the source from WFBitMapS */
 	struct drbd_online_verify verify;
 	/* bits set on entering WFBitMapT, if all are from an online verify */
