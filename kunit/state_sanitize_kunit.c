@@ -208,6 +208,12 @@ static const struct rule_row rule_rows[] = {
 	  "p0.pdsk=UpToDate", 0, "disk=UpToDate" },
 	{ "follow peer: not to other data", 1, "disk=Outdated p0.+got_stable p0.peer_uuid=0x2000",
 	  "", 0, "p0.got_stable=0" },
+	{ "follow peer: from Outdated", 1, "disk=Outdated p0.pdsk=Outdated", "p0.pdsk=UpToDate", 0,
+	  "disk=UpToDate" },
+	{ "follow peer: not if it has bits", 1, "disk=Outdated p0.pdsk=Outdated p0.peer_oos_bits=1",
+	  "p0.pdsk=UpToDate", 0, "" },
+	{ "follow peer: on connect despite its bits", 1, "OFF0 disk=Outdated p0.peer_oos_bits=1",
+	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=UpToDate", 0, "disk=UpToDate" },
 	{ "follow peer: not without UUIDs", 1, "disk=Outdated p0.+got_stable p0.uuids_received=0",
 	  "", 0, "p0.got_stable=0" },
 	{ "follow peer: not while syncing from another", 2, "disk=Outdated p0.+got_stable\n"

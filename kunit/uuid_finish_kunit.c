@@ -69,6 +69,10 @@ static void finish_obsolete_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), BIT(1));
 	f->env.peer[1].proto = 120;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), BIT(1));
+	/* The source may differ from it in a write of a second Primary. */
+	f->env.had_two_primaries = true;
+	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), 0);
+	f->env.had_two_primaries = false;
 	/* A later source may have overwritten what came from the Primary. */
 	f->env.sources = BIT(1);
 	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), 0);

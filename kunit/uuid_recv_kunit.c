@@ -578,6 +578,11 @@ static void recv_while_target_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->view[1].history[0], A);
 	KUNIT_EXPECT_TRUE(test, result.views_only);
 	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, U);
+	/* A late UUID does not set back the view of the source. */
+	drbd_uuid_received_new_current(&f->ids, &f->env, A, ~3ULL, 9, FRESH, &result);
+	KUNIT_EXPECT_TRUE(test, result.views_only);
+	KUNIT_EXPECT_EQ(test, f->view[1].current_uuid, B);
+	KUNIT_EXPECT_EQ(test, f->view[1].history[0], A);
 
 	/* Not UpToDate: it has nothing to record. */
 	f = setup(test, 0, U);

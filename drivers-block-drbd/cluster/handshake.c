@@ -633,10 +633,16 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 /* Has the peer rebooted with unflushed writes, and no new UUID tells so? */
 static bool drbd_peer_lost_cache(struct drbd_peer_device *pd)
 {
-	u64 uuid = pd->dev->unflushed[pd->conn->node_id];
+	struct drbd_device *dev = pd->dev;
+	int node = pd->conn->node_id;
+	u64 uuid = dev->unflushed[node];
 
-	return uuid && !(pd->uuids.flags & DRBD_UUID_FLAG_RECONNECT) &&
-	       drbd_uuid_equal(uuid, pd->dev->uuids.exposed) &&
+	if (!uuid || !drbd_uuid_equal(uuid, dev->uuids.exposed))
+		return false;
+	/* Only its first connection shows that, even one without the disk. */
+	if (!(pd->uuids.flags & DRBD_UUID_FLAG_RECONNECT))
+		dev->cache_lost |= drbd_node_mask(node);
+	return dev->cache_lost & drbd_node_mask(node) &&
 	       drbd_uuid_equal(uuid, pd->uuids.current_uuid);
 }
 
@@ -663,9 +669,9 @@ static noinline_for_stack bool drbd_peer_lagged(struct drbd_peer_device *pd)
 	}
 	if (env.disk >= DRBD_D_NEGOTIATING || !pd->uuids_valid)
 		return false;
-	if (pd->state.disk > DRBD_D_OUTDATED && drbd_peer_lost_cache(pd) &&
-	    drbd_uuid_data_accessible(&env))
-		return true;
+	/* Remember that there is a better disk, as we may lose that too. */
+	if (drbd_peer_lost_cache(pd) && drbd_uuid_data_accessible(&env))
+		*lagged = dev->uuids.exposed;
 	if (!*lagged || !drbd_uuid_equal(*lagged, dev->uuids.exposed) ||
 	    !drbd_uuid_equal(*lagged, pd->uuids.current_uuid))
 		return false;

@@ -1074,6 +1074,7 @@ static void drbd_twopc_empty_work(struct work_struct *work)
 	if (!cl->empty_due)
 		cl->resume_due = false;
 	if (!cl->empty_due && !own.resume) {
+		cl->attempt = 0;
 		spin_unlock_irq(&res->st.lock);
 		up(&res->change);
 		return;

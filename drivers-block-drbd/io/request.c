@@ -1261,7 +1261,7 @@ void drbd_req_state_changed(struct drbd_resource *res)
 	drbd_for_each_connection_rcu(res, i, conn) {
 		/* I/O can resume before drbd_outgoing_lost() has run. */
 		if (conn->out.walk == DRBD_REQ_EV_SUSPEND_CANCEL)
-			drbd_note_unflushed(res, i);
+			drbd_note_lost_writes(res, i);
 		if (conn->out.walk)
 			drbd_req_walk(res, conn->out.walk, i);
 		conn->out.walk = 0;

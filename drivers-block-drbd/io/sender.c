@@ -1001,7 +1001,7 @@ void drbd_outgoing_stop(struct drbd_connection *conn)
 }
 
 /* The lost @node may have acknowledged writes that are only in its cache. */
-void drbd_note_unflushed(struct drbd_resource *res, int node)
+static void drbd_note_unflushed(struct drbd_resource *res, int node)
 {
 	struct drbd_req *req;
 
@@ -1035,6 +1035,13 @@ static void drbd_note_lagging_peer(struct drbd_resource *res, int node)
 	}
 }
 
+/* Call before the requests drop the lost @node; see drbd_peer_lagged(). */
+void drbd_note_lost_writes(struct drbd_resource *res, int node)
+{
+	drbd_note_unflushed(res, node);
+	drbd_note_lagging_peer(res, node);
+}
+
 /*
  * Let requests proceed without the peer, after drbd_outgoing_stop(). This
  * completes writes that the peer may lack, so the new current UUID for its loss
@@ -1048,8 +1055,7 @@ void drbd_outgoing_lost(struct drbd_connection *conn)
 
 	spin_lock_irq(&res->st.lock);
 	drbd_peer_ack_lost(res, conn->node_id);
-	drbd_note_unflushed(res, conn->node_id);
-	drbd_note_lagging_peer(res, conn->node_id);
+	drbd_note_lost_writes(res, conn->node_id);
 	while ((req = drbd_sender_peek(conn)))
 		drbd_req_event(req, DRBD_REQ_EV_SEND_CANCEL, conn->node_id,
 			       false);

@@ -81,6 +81,7 @@ void drbd_volume_uuid_env(struct drbd_device *dev, struct drbd_uuid_env *env)
 	env->disk = s->dev[d].old.disk;
 	env->sources = dev->sources;
 	env->stable_source = dev->stable_source;
+	env->had_two_primaries = res->cluster.had_two_primaries;
 	env->members = s->old.members;
 	env->removed = dev->forgotten & (~s->old.members | dev->leaving);
 	/* A peer that missed a write may resync any node to our UUID. */
@@ -269,6 +270,8 @@ static void drbd_peer_device_state_changed(struct drbd_device *dev,
 		dev->uuids.invalidated = false;
 	if (sp->old.repl != DRBD_R_OFF)
 		dev->doubted &= ~peer;
+	if (sp->old.disk == DRBD_D_UP_TO_DATE)
+		dev->cache_lost &= ~peer;
 	/*
 	 * The first source counts even if it never finishes. Later ones often
 	 * run briefly between two passes of another, and would cost a new disk

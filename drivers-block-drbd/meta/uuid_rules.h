@@ -77,6 +77,7 @@ struct drbd_uuid_env {
 	/* mask of the nodes that are forgotten, though a peer may list them */
 	u64 removed;
 	bool csums;	/* some connection has csums-alg */
+	bool had_two_primaries;	/* as in &struct drbd_cluster */
 	struct drbd_uuid_peer peer[DRBD_NODES];	/* by node id */
 };
 

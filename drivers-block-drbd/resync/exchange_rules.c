@@ -620,6 +620,9 @@ bool drbd_uuid_inherits_writes(const struct drbd_uuids *ids,
  * those for other nodes too would make a new disk recheck the whole volume.
  * The bits for a source that is Primary stay in any case: after an interrupted
  * resize, a later source can differ from it in the new area.
+ *
+ * Two Primaries can differ in a failed write until one is demoted and resynced.
+ * If we have copied that write and are away by then, only our bits record it.
  */
 u64 drbd_uuid_obsolete(const struct drbd_uuids *ids,
 		       const struct drbd_uuid_env *env)
@@ -632,6 +635,9 @@ u64 drbd_uuid_obsolete(const struct drbd_uuids *ids,
 	for (n = 0; n < DRBD_NODES; n++) {
 		const struct drbd_uuid_peer *peer = &env->peer[n];
 
+		if (env->had_two_primaries && peer->role == DRBD_ROLE_PRIMARY &&
+		    peer->proto >= DRBD_PROTO_KEEP_BITS)
+			continue;
 		if ((diskless || peer->role == DRBD_ROLE_PRIMARY) &&
 		    env->sources & drbd_node_mask(n) &&
 		    peer->proto >= DRBD_PROTO_KEEP_BITS)

@@ -801,11 +801,14 @@ void drbd_flush_source_lost_primary(struct drbd_peer_device *pd, int primary)
 	struct drbd_resource *res = pd->dev->res;
 	u64 node = drbd_node_mask(pd->conn->node_id);
 	struct drbd_peer_device *other;
+	enum drbd_repl repl;
 
 	guard(spinlock_irq)(&res->st.lock);
 	other = drbd_device_peer(pd->dev, primary);
-	if (!other || !drbd_repl_is_target(drbd_pd_repl(pd)) ||
-	    ~drbd_io_state(pd->dev)->stale & ~node)
+	repl = drbd_pd_repl(pd);
+	if (!drbd_repl_is_target(repl) && repl != DRBD_R_WF_BITMAP_T)
+		return;
+	if (!other || ~drbd_io_state(pd->dev)->stale & ~node)
 		return;
 	other->uuids.node_mask |= node;
 	pd->dev->flush.pending[primary] &= ~node;

@@ -172,6 +172,7 @@ struct drbd_read_counters {
  * @orphaned: peers that may lack writes of a lost Primary [S]
  * @lagged: by node id, the generation of which it may lack completed writes [S]
  * @unflushed: likewise, but only if it has lost its write cache [S]
+ * @cache_lost: peers that have lost it, until they are UpToDate again [S]
  * @write_failed: peers that may differ in a block that has failed here [S]
  * @synced: peers that need a resync from us despite an equal current UUID: they
  *   may lack data that we got by resync or wrote as Primary [S]
@@ -320,6 +321,7 @@ struct drbd_device {
 	u64 orphaned;
 	u64 lagged[DRBD_NODES];
 	u64 unflushed[DRBD_NODES];
+	u64 cache_lost;
 	u64 write_failed;
 	u64 synced;
 	unsigned int relays;
