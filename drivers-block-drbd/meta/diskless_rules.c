@@ -221,6 +221,10 @@ u64 drbd_diskless_rotate_uuid(struct drbd_uuids *ids, struct drbd_uuid_env *env,
 			continue;
 		}
 		mask |= drbd_node_mask(n);
+		/* An attaching disk has yet to be compared with ours. */
+		if (env->peer[n].disk == DRBD_D_NEGOTIATING &&
+		    env->disk >= DRBD_D_INCONSISTENT)
+			continue;
 		/* Outdated and Consistent peers get it, but do not adopt it. */
 		if (env->peer[n].uuids &&
 		    env->peer[n].disk != DRBD_D_OUTDATED &&

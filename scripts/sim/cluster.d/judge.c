@@ -735,9 +735,14 @@ void judge_discard(u32 winners)
 		w->missed = NULL;
 		free(w->seen);
 		w->seen = NULL;
-		for_each_id(id, winners)
-			if (!no_disk(world.node[id], w->vol) && !has(world.node[id], w))
+		for_each_id(id, winners) {
+			const struct node *n = world.node[id];
+			/* Zeroes carry no stamp: a disk that they were never sent to may have them by chance. */
+			bool by_chance = w->kind == IO_ZERO && w->life->node != n && !(w->expected & ID(n));
+
+			if (!no_disk(n, w->vol) && (by_chance || !has(n, w)))
 				w->excuse = "a split brain was resolved";
+		}
 	}
 }
 
