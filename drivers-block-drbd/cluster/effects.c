@@ -348,22 +348,6 @@ u64 drbd_outdated_peers(const struct drbd_state_vector *s, int lost)
 	return able ? nodes : 0;
 }
 
-/*
- * Two after-sb-0pri policies ask which node was Primary when the connection was
- * lost. They read that from the bitmap UUID, which the current one will become.
- */
-static void drbd_record_role_at_loss(struct drbd_connection *conn)
-{
-	struct drbd_device *dev;
-	unsigned long i;
-
-	if (conn->conf.after_sb_0p != DRBD_ASB_DISCARD_YOUNGER &&
-	    conn->conf.after_sb_0p != DRBD_ASB_DISCARD_OLDER)
-		return;
-	xa_for_each(&conn->res->devices, i, dev)
-		drbd_uuid_set_primary(&dev->uuids, conn->res->st.s.new.role);
-}
-
 static void drbd_state_effect_atomic(struct drbd_states *st,
 				     const struct drbd_effect *e)
 {
@@ -421,7 +405,6 @@ static void drbd_state_effect_atomic(struct drbd_states *st,
 			res->cluster.known_lost = drbd_node_mask(e->node_id);
 			conn->outdated_peers =
 				drbd_outdated_peers(&st->s, e->node_id);
-			drbd_record_role_at_loss(conn);
 		}
 		drbd_cluster_conn_lost(res, e->node_id);
 		break;

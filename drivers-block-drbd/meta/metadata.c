@@ -112,6 +112,10 @@ void drbd_volume_uuid_env(struct drbd_device *dev, struct drbd_uuid_env *env)
 						   DRBD_D_INCONSISTENT,
 			.uuids = pd && pd->uuids_valid ? &pd->uuids : NULL,
 		};
+		if (conn &&
+		    (conn->conf.after_sb_0p == DRBD_ASB_DISCARD_YOUNGER ||
+		     conn->conf.after_sb_0p == DRBD_ASB_DISCARD_OLDER))
+			env->peer[sc->node_id].kept_primary = sp->primaries;
 		/* Left Inconsistent with our UUID, which thus proves nothing */
 		if (pd && sp->old.repl == DRBD_R_OFF &&
 		    sp->old.disk == DRBD_D_INCONSISTENT &&

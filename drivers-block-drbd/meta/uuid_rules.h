@@ -51,6 +51,7 @@ struct drbd_uuid_peer {
 	bool no_bitmap:1;		/* it is intentionally diskless */
 	bool told_stable:1;		/* @told had DRBD_UUID_FLAG_STABLE */
 	bool sees_inconsistent:1;	/* our disk, in its last P_STATE */
+	bool kept_primary:1;		/* it left a Primary on our side */
 	u8 role;			/* enum drbd_node_role */
 	u8 disk;			/* enum drbd_disk */
 	u8 repl;			/* enum drbd_repl */

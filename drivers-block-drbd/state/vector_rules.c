@@ -60,6 +60,35 @@ static bool change_affects_disks(const struct drbd_state_vector *s, unsigned int
 	       (s->old.role != s->new.role && s->new.role == DRBD_ROLE_PRIMARY);
 }
 
+/*
+ * Record which Primaries stay on our side when a peer's disk goes away. One
+ * that we lose afterwards was probably on the other side of the same partition.
+ */
+static void track_primaries(struct drbd_state_vector *s)
+{
+	u32 primaries = 0, lost = 0;
+	unsigned int i;
+
+	if (s->new.role == DRBD_ROLE_PRIMARY)
+		primaries = drbd_node_mask(s->node_id);
+	for (i = 0; i < s->nconn; i++) {
+		const struct drbd_state_conn *conn = &s->conn[i];
+
+		if (conn->new.peer_role == DRBD_ROLE_PRIMARY)
+			primaries |= drbd_node_mask(conn->node_id);
+		else if (conn->new.was_primary)
+			lost |= drbd_node_mask(conn->node_id);
+	}
+	for (i = 0; i < s->ndev * s->nconn; i++) {
+		struct drbd_state_pd *pd = &s->pd[i];
+
+		if (pd->new.repl != DRBD_R_OFF &&
+		    pd->new.disk >= DRBD_D_INCONSISTENT)
+			pd->primaries = primaries;
+		pd->primaries &= ~lost;
+	}
+}
+
 /* Commit the new state. */
 void drbd_state_publish(struct drbd_state_vector *s)
 {
@@ -67,6 +96,7 @@ void drbd_state_publish(struct drbd_state_vector *s)
 
 	for (i = 0; i < s->ndev; i++)
 		s->dev[i].disks_changed = change_affects_disks(s, i);
+	track_primaries(s);
 	s->old = s->new;
 	for (i = 0; i < s->nconn; i++)
 		s->conn[i].old = s->conn[i].new;

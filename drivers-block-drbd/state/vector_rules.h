@@ -226,6 +226,8 @@ struct drbd_state_pd {
 	u64 peer_oos_bits;	/* those that it has reported for this node */
 	/* on a diskless Secondary: mask of the peers with newer data; else 0 */
 	u64 newer_peers;
+	/* mask of the Primaries on our side when we last saw this disk */
+	u32 primaries;
 	bool bitmap;		/* the peer may have a disk ("bitmap yes") */
 	/* we have sent our UUIDs and state for a connect that is undecided */
 	bool handshake_running;
