@@ -570,6 +570,36 @@ static void diskless_views_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_diskless_peer_behind(&f->ids, &f->view[4], &exposed, true));
 }
 
+/* A Primary with a disk compares an attaching one by the UUIDs that it sent. */
+static void diskless_attaching_peer_test(struct kunit *test)
+{
+	static const struct {
+		enum drbd_disk disk;
+		u64 view;
+	} rows[] = {
+		{ DRBD_D_DISKLESS, P(C) },
+		{ DRBD_D_NEGOTIATING, P(C) },
+		{ DRBD_D_INCONSISTENT, A },
+		{ DRBD_D_OUTDATED, A },
+	};
+	unsigned int i;
+
+	for (i = 0; i < ARRAY_SIZE(rows); i++) {
+		struct fixture *f = diskless_primary(test, P(B));
+		struct drbd_exposed_uuid exposed = {};
+		u64 tell;
+
+		add_peer(f, 2, DRBD_D_NEGOTIATING, DRBD_R_ESTABLISHED);
+		f->env.disk = rows[i].disk;
+		f->view[2].current_uuid = A;
+		tell = drbd_diskless_rotate_uuid(&f->ids, &f->env, &exposed,
+						 C, 1);
+		KUNIT_EXPECT_EQ(test, tell, 6);
+		KUNIT_EXPECT_EQ(test, f->view[1].current_uuid, P(C));
+		KUNIT_EXPECT_EQ(test, f->view[2].current_uuid, rows[i].view);
+	}
+}
+
 /* The detached disk has UUID B, which did not reach peer 1. */
 static void diskless_revert_test(struct kunit *test)
 {
@@ -703,6 +733,7 @@ static struct kunit_case diskless_cases[] = {
 	KUNIT_CASE(diskless_must_compare_test),
 	KUNIT_CASE(diskless_lags_test),
 	KUNIT_CASE(diskless_views_test),
+	KUNIT_CASE(diskless_attaching_peer_test),
 	KUNIT_CASE(diskless_revert_test),
 	KUNIT_CASE(diskless_offer_test),
 	KUNIT_CASE(diskless_released_unused_test),

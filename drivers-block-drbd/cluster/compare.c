@@ -211,6 +211,10 @@ void drbd_handshake_compare(struct drbd_peer_device *pd, bool attach,
 		h->c.self = pd->told.current_uuid;
 		h->c.flags = pd->told.flags;
 	}
+	/* Another volume has demoted us, but the peer does not know yet. */
+	if (h->c.connecting && pd->conn->hs.demoted &&
+	    h->role == DRBD_ROLE_SECONDARY)
+		h->demotion = DRBD_DEMOTION_DONE;
 	drbd_uuid_handshake(h, r);
 	if (r->outcome == DRBD_OUTCOME_DEMOTE) {
 		/* A split brain; the flags that a demotion changes are moot. */
@@ -227,6 +231,7 @@ void drbd_handshake_compare(struct drbd_peer_device *pd, bool attach,
 		h->attach = attach;
 		h->demotion = demoted ? DRBD_DEMOTION_DONE :
 					DRBD_DEMOTION_FAILED;
+		pd->conn->hs.demoted = demoted && pd->hs_uuids;
 		drbd_uuid_handshake(h, r);
 	}
 	exposed = dev->uuids.exposed;

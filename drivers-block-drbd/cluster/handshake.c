@@ -162,6 +162,15 @@ void drbd_handshake_send(struct drbd_connection *conn)
 	}
 }
 
+/* Does @node lose a split brain along with the peer, whose data it has? */
+static bool drbd_loses_with_peer(struct drbd_peer_device *pd, int node)
+{
+	/* With quorum, it may have completed more writes with our vote. */
+	return pd->hs.notices & DRBD_HS_INITIAL_SPLIT_BRAIN &&
+	       !pd->dev->res->st.s.quorum_on && !pd->dev->outdated &&
+	       !pd->uuids.bitmap[node] && pd->dev->uuids.slots[node].uuid;
+}
+
 /*
  * Does our Outdated disk have the newest data after all? It does if it becomes
  * the sync source of an UpToDate peer of an older generation, and all other
@@ -186,7 +195,7 @@ static bool drbd_outdated_in_vain(struct drbd_peer_device *pd, unsigned int d)
 		u32 slot = st->s.dev[d].slot_flags[node];
 		const struct drbd_state_pd *sp;
 
-		if (node == st->s.node_id ||
+		if (node == st->s.node_id || drbd_loses_with_peer(pd, node) ||
 		    !(slot & (DRBD_MDF_HAVE_BITMAP | DRBD_MDF_NODE_EXISTS)))
 			continue;
 		sp = drbd_states_pd(st, node, pd->dev->volume);
@@ -669,9 +678,13 @@ static noinline_for_stack bool drbd_peer_lagged(struct drbd_peer_device *pd)
 	}
 	if (env.disk >= DRBD_D_NEGOTIATING || !pd->uuids_valid)
 		return false;
-	/* Remember that there is a better disk, as we may lose that too. */
-	if (drbd_peer_lost_cache(pd) && drbd_uuid_data_accessible(&env))
-		*lagged = dev->uuids.exposed;
+	if (drbd_peer_lost_cache(pd)) {
+		/* Remember that there is a better disk, as we may lose that. */
+		if (drbd_uuid_data_accessible(&env))
+			*lagged = dev->uuids.exposed;
+		else if (drbd_flushed_disk_absent(dev))
+			return pd->state.disk >= DRBD_D_OUTDATED;
+	}
 	if (!*lagged || !drbd_uuid_equal(*lagged, dev->uuids.exposed) ||
 	    !drbd_uuid_equal(*lagged, pd->uuids.current_uuid))
 		return false;

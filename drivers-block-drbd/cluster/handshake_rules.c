@@ -230,13 +230,24 @@ static bool generation_may_be_used(const struct drbd_handshake *h)
 	return true;
 }
 
+/* Would the policies discard our data, quorum aside? A tie will do. */
+static bool policies_discard_us(struct drbd_split_brain sb)
+{
+	enum drbd_asb_verdict verdict;
+
+	sb.quorum = false;
+	sb.resolve_conflicts = true;
+	verdict = drbd_after_split_brain(&sb);
+	return verdict == DRBD_ASB_TARGET ||
+	       verdict == DRBD_ASB_TARGET_IF_DEMOTED;
+}
+
 /* Returns false if this node must be demoted first. */
 static bool apply_split_brain_policies(const struct drbd_handshake *h,
 				       struct drbd_handshake_result *r)
 {
 	int self = h->c.ids->self;
 	struct drbd_split_brain sb = h->sb;
-	bool outvoted = sb.quorum && !sb.quorate && sb.peer_quorate;
 	enum drbd_asb_verdict verdict;
 
 	sb.proto = h->c.proto;
@@ -259,8 +270,8 @@ static bool apply_split_brain_policies(const struct drbd_handshake *h,
 	if (h->demotion == DRBD_DEMOTION_FAILED &&
 	    verdict == DRBD_ASB_TARGET_IF_DEMOTED)
 		r->notices |= DRBD_HS_PRI_LOST_AFTER_SB;
-	else if (!(verdict == DRBD_ASB_TARGET && generation_may_be_used(h) &&
-		   outvoted && sb.policy[0] == DRBD_ASB_DISCONNECT))
+	else if (verdict != DRBD_ASB_TARGET || policies_discard_us(sb) ||
+		 !generation_may_be_used(h))
 		return true;
 	/* We refuse. If the peer ignores its discard-my-data, so must we. */
 	r->d.strategy = DRBD_SPLIT_BRAIN_DISCONNECT;
@@ -368,6 +379,27 @@ static void filter_missed_finish(const struct drbd_handshake *h,
 		if (h->c.missed == DRBD_MISSED_SOURCE)
 			r->d.fix = DRBD_FIX_FINISH_SELF;
 	}
+}
+
+/*
+ * call-pri-lost-after-sb demotes the loser after the roles were sent. Compare
+ * again if the old role is in the way: an Outdated winner would stay so next to
+ * a Primary, and two Primaries may not be allowed to connect.
+ */
+static bool roles_are_stale(const struct drbd_handshake *h,
+			    const struct drbd_handshake_result *r)
+{
+	bool demoted = h->demotion == DRBD_DEMOTION_DONE;
+
+	if (!h->c.connecting || !(r->notices & DRBD_HS_INITIAL_SPLIT_BRAIN))
+		return false;
+	if (h->peer_role != DRBD_ROLE_PRIMARY)
+		return demoted && h->peer_disk == DRBD_D_OUTDATED;
+	if (h->two_primaries || h->sb.policy[2] != DRBD_ASB_CALL_HELPER)
+		return false;
+	/* The demotion may have failed, and our retry overrides a refusal. */
+	return demoted || (h->early && h->role == DRBD_ROLE_PRIMARY &&
+			   drbd_strategy_is_source(r->d.strategy));
 }
 
 static enum drbd_outcome strategy_to_outcome(enum drbd_strategy strategy)
@@ -923,6 +955,11 @@ void drbd_uuid_handshake(const struct drbd_handshake *h,
 	if (h->dry_run) {
 		r->outcome = DRBD_OUTCOME_DISCONNECT;
 		r->clear_slot = false;
+		return;
+	}
+	if (roles_are_stale(h, r)) {
+		r->d.strategy = DRBD_RETRY_CONNECT;
+		r->outcome = DRBD_OUTCOME_RETRY;
 		return;
 	}
 	r->repl = drbd_strategy_repl(r->d.strategy, h->role, h->peer_role);

@@ -18,6 +18,15 @@
 #include "cluster.h"
 #include "handshake_rules.h"
 
+/* An Inconsistent peer can only be a source once its resync has finished. */
+static bool drbd_reconcile_may_be_source(struct drbd_peer_device *pd,
+					 const struct drbd_uuid_peer *peer)
+{
+	if (peer->disk == DRBD_D_INCONSISTENT)
+		return peer->repl != DRBD_R_ESTABLISHED || pd->state.aftr_isp;
+	return peer->disk != DRBD_D_OUTDATED;
+}
+
 /* Send P_CURRENT_UUID and return true if the peer has a disk to reconcile. */
 static bool drbd_reconcile_notify_volume(struct drbd_peer_device *pd,
 					 bool is_reply)
@@ -40,12 +49,12 @@ static bool drbd_reconcile_notify_volume(struct drbd_peer_device *pd,
 	current_uuid = pd->dev->uuids.current_uuid;
 	/*
 	 * Don't reply during a resync: we start no reconciliation then, but the
-	 * peer would if the reply arrives after the end. Don't wait for an
-	 * Outdated peer, which cannot be a source and may not know the Primary.
+	 * peer would if the reply arrives after the end. Don't wait for a
+	 * peer that cannot be a source: it may not have lost that Primary.
 	 */
 	if (is_reply)
 		owed &= env.peer[node].repl == DRBD_R_ESTABLISHED;
-	else if (owed && env.peer[node].disk != DRBD_D_OUTDATED)
+	else if (owed && drbd_reconcile_may_be_source(pd, &env.peer[node]))
 		sp->old.reconcile_owed = true;
 	/*
 	 * The last UUID of the lost node may not have reached the peer. While

@@ -605,6 +605,17 @@ static void drbd_apply_request_84(struct drbd_connection *conn,
 	drbd_md_sync_all(res);
 }
 
+/* If we closed the control stream first, that could discard our reply. */
+static void drbd_wait_peer_closes(struct drbd_connection *conn)
+{
+	unsigned int ms = 100 * READ_ONCE(conn->conf.ping_timeo);
+
+	wait_event_timeout(conn->wait,
+			   test_bit(DRBD_CONN_CONTROL_CLOSED, &conn->flags) ||
+			   drbd_conn_cstate(conn) != DRBD_C_CONNECTED,
+			   msecs_to_jiffies(ms));
+}
+
 /*
  * Handle P_STATE_CHG_REQ or P_CONN_ST_CHG_REQ in the receiver. The reply is
  * sent before the change, which may close the connection. An error drops it.
@@ -651,6 +662,8 @@ int drbd_cluster_request_84(struct drbd_connection *conn,
 	err = drbd_send_packet(conn, connection ? DRBD_P_CONN_ST_CHG_REPLY :
 						  DRBD_P_STATE_CHG_REPLY,
 			       p->head.vnr, &reply, NULL, 0);
+	if (!err && agreed && drbd_twopc_is_disconnect(&msg))
+		drbd_wait_peer_closes(conn);
 	if (!err && agreed)
 		drbd_apply_request_84(conn, &msg, connection);
 	drbd_outdate_early(conn->res, NULL);

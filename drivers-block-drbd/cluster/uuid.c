@@ -755,6 +755,9 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 	drbd_volume_uuid_env(dev, &env);
 	*flush = !(got->flags & DRBD_UUID_FLAG_STABLE) &&
 		 drbd_flush_peer_reached(pd, &env, got->node_mask);
+	pd->lost_primaries &= ~got->node_mask;
+	if (connecting || pd->state.role == DRBD_ROLE_PRIMARY)
+		pd->lost_primaries = 0;
 	env.peer[node].uuids = &pd->uuids;
 	/* A disk that may have had the exposed UUID may have passed it on. */
 	if (!pd->uuids.bitmap_mask ||
@@ -973,15 +976,16 @@ static bool drbd_recheck_suffices(struct drbd_peer_device *pd,
 
 /*
  * Connecting to a diskless Primary makes our Outdated disk UpToDate. But after
- * a reboot, marked blocks may have been lost with the write cache. Returns true
- * if one of that Primary's disks must resync them first. The Primary cannot
- * tell whether one has, so drbd_peer_lagged() admits any Outdated disk.
+ * a reboot, marked blocks may have been lost with the write cache, and with
+ * protocol A, completed writes may never have arrived. Returns true if one of
+ * that Primary's disks must resync them first. The Primary cannot tell whether
+ * one has, so drbd_peer_lagged() admits any Outdated disk.
  */
 bool drbd_must_meet_disk_first(struct drbd_peer_device *pd)
 {
 	struct drbd_device *dev = pd->dev;
 	struct drbd_uuid_env env;
-	bool marked = false;
+	bool lacks = false;
 	int n;
 
 	/* Before 119, the two disks may never agree on the source. */
@@ -1005,9 +1009,11 @@ bool drbd_must_meet_disk_first(struct drbd_peer_device *pd)
 			continue;
 		/* We may have met the Primary before the disk was attached. */
 		if (!pd->conn->connects || (other && !other->conn->connects))
-			marked |= drbd_oos_from_writes(dev, n);
+			lacks |= drbd_oos_from_writes(dev, n);
+		if (other && pd->conn->conf.wire_protocol == DRBD_PROTOCOL_A)
+			lacks = true;
 	}
-	return marked;
+	return lacks;
 }
 
 /*

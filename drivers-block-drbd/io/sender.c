@@ -1035,6 +1035,38 @@ static void drbd_note_lagging_peer(struct drbd_resource *res, int node)
 	}
 }
 
+/* Check all volumes, or two peers could each be refused for the other. */
+static bool drbd_may_lack_writes(struct drbd_resource *res, int node)
+{
+	struct drbd_device *dev;
+	unsigned long v;
+
+	xa_for_each(&res->devices, v, dev) {
+		if (drbd_uuid_equal(dev->unflushed[node], dev->uuids.exposed) ||
+		    drbd_uuid_equal(dev->lagged[node], dev->uuids.exposed))
+			return true;
+	}
+	return false;
+}
+
+/* Was a peer lost with the exposed data, all of it flushed? */
+bool drbd_flushed_disk_absent(struct drbd_device *dev)
+{
+	u64 uuid = dev->uuids.exposed;
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		struct drbd_peer_device *pd = drbd_device_peer(dev, n);
+
+		if (pd && drbd_pd_repl(pd) == DRBD_R_OFF &&
+		    pd->state.disk >= DRBD_D_OUTDATED &&
+		    drbd_uuid_equal(pd->uuids.current_uuid, uuid) &&
+		    !drbd_may_lack_writes(dev->res, n))
+			return true;
+	}
+	return false;
+}
+
 /* Call before the requests drop the lost @node; see drbd_peer_lagged(). */
 void drbd_note_lost_writes(struct drbd_resource *res, int node)
 {

@@ -274,8 +274,11 @@ static void drbd_peer_device_state_changed(struct drbd_device *dev,
 		dev->uuids.invalidated = false;
 	if (sp->old.repl != DRBD_R_OFF)
 		dev->doubted &= ~peer;
-	if (sp->old.disk == DRBD_D_UP_TO_DATE)
+	/* It has caught up, so drbd_peer_lagged() need not refuse it again. */
+	if (sp->old.disk == DRBD_D_UP_TO_DATE && dev->cache_lost & peer) {
 		dev->cache_lost &= ~peer;
+		dev->lagged[node_id] = 0;
+	}
 	/*
 	 * The first source counts even if it never finishes. Later ones often
 	 * run briefly between two passes of another, and would cost a new disk

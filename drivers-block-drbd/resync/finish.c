@@ -708,6 +708,31 @@ bool drbd_resync_peer_reports_end(struct drbd_peer_device *pd, u8 before,
 
 #define FLUSH_UNSENT	U64_MAX
 
+/*
+ * A @source that has lost @primary gets no more P_FLUSH_FORWARD, so a resync
+ * from it must not wait for P_FLUSH_REQUESTS_ACK. We normally learn that from
+ * the weak nodes in the Primary's new UUID, but there is none if @source has
+ * the only UpToDate disk.
+ */
+static void drbd_flush_skip_source(struct drbd_device *dev, int source,
+				   int primary)
+{
+	struct drbd_peer_device *other = drbd_device_peer(dev, primary);
+	struct drbd_peer_device *pd = drbd_device_peer(dev, source);
+	u64 node = drbd_node_mask(source);
+	enum drbd_repl repl;
+
+	if (!pd || !(pd->lost_primaries & drbd_node_mask(primary)))
+		return;
+	repl = drbd_pd_repl(pd);
+	if (!drbd_repl_is_target(repl) && repl != DRBD_R_WF_BITMAP_T)
+		return;
+	if (!other || ~drbd_io_state(dev)->stale & ~node)
+		return;
+	other->uuids.node_mask |= node;
+	dev->flush.pending[primary] &= ~node;
+}
+
 /* Mask of the peers to which Primary @e->node_id sends no P_FLUSH_FORWARD */
 static u64 drbd_flush_unreachable_peers(struct drbd_device *dev,
 					const struct drbd_effect *e)
@@ -745,6 +770,10 @@ void drbd_flush_effect(struct drbd_resource *res, const struct drbd_effect *e)
 		dev->flush.sequence = FLUSH_UNSENT;
 		break;
 	case DRBD_DO_EXPECT_FLUSH:
+		/* The Primary's list of weak nodes may predate the loss. */
+		if (hweight64(e->arg) == 1)
+			drbd_flush_skip_source(dev, __ffs64(e->arg),
+					       e->node_id);
 		dev->flush.pending[e->node_id] |=
 			e->arg & ~drbd_flush_unreachable_peers(dev, e);
 		break;
@@ -790,28 +819,15 @@ bool drbd_flush_peer_reached(struct drbd_peer_device *pd,
 	return true;
 }
 
-/*
- * @pd has lost @primary and accounted for its writes. It gets no more
- * P_FLUSH_FORWARD, so a resync from @pd must not wait for P_FLUSH_REQUESTS_ACK.
- * We normally learn that from the weak nodes in the Primary's new UUID, but
- * there is none if @pd has the only UpToDate disk.
- */
+/* @pd has lost @primary and accounted for its writes. */
 void drbd_flush_source_lost_primary(struct drbd_peer_device *pd, int primary)
 {
-	struct drbd_resource *res = pd->dev->res;
-	u64 node = drbd_node_mask(pd->conn->node_id);
-	struct drbd_peer_device *other;
-	enum drbd_repl repl;
-
-	guard(spinlock_irq)(&res->st.lock);
-	other = drbd_device_peer(pd->dev, primary);
-	repl = drbd_pd_repl(pd);
-	if (!drbd_repl_is_target(repl) && repl != DRBD_R_WF_BITMAP_T)
-		return;
-	if (!other || ~drbd_io_state(pd->dev)->stale & ~node)
-		return;
-	other->uuids.node_mask |= node;
-	pd->dev->flush.pending[primary] &= ~node;
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	pd->lost_primaries |= drbd_node_mask(primary);
+	drbd_flush_skip_source(pd->dev, pd->conn->node_id, primary);
+	/* The UUIDs of a Primary do not tell when it has reconnected. */
+	if (pd->state.role == DRBD_ROLE_PRIMARY)
+		pd->lost_primaries = 0;
 }
 
 static bool drbd_flush_awaited(struct drbd_resource *res, int primary)

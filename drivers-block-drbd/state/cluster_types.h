@@ -301,6 +301,7 @@ struct drbd_twopc_handshake {
 	bool retry;	/* the handshake must be repeated */
 	bool disconnect; /* the handshake refuses the connection */
 	bool sizes_differ; /* the two nodes may not agree on the size yet */
+	bool demoted;	/* by a split-brain policy, after we sent our role */
 };
 
 /* Result of comparing two nodes */

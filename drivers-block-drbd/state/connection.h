@@ -574,6 +574,7 @@ struct drbd_connection {
  * @no_claim: handshake: our bits for the peer are left to a recheck
  * @mirror_yields: handshake: DRBD_MDF_SYNC_MIRROR does not count for this peer
  * @mirror_until: when that begins, in jiffies, or 0
+ * @lost_primaries: our Primaries that the peer has reported as lost [S]
  * @catches_up: the resync from the peer is a reconciliation resync
  * @unreconciled: we would have been the source of a reconciliation, but another
  *   volume prevented it
@@ -644,6 +645,7 @@ struct drbd_peer_device {
 	bool no_claim;
 	bool mirror_yields;
 	unsigned long mirror_until;
+	u64 lost_primaries;
 	bool catches_up;
 	bool unreconciled;
 	bool reconciles_late;

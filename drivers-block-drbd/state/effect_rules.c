@@ -111,13 +111,14 @@ static bool lost_peer_data(const struct drbd_state_pd *pd)
 		pd->new.disk == DRBD_D_UNKNOWN);
 }
 
-/* A peer without a bitmap UUID connects without good data, or is fenced. */
+/* No bitmap UUID: a peer connects without good data or a disk is fenced. */
 static bool returns_without_data(const struct drbd_state_pd *pd)
 {
 	return pd->old.disk == DRBD_D_UNKNOWN && !pd->bitmap_uuid &&
 	       (pd->new.disk == DRBD_D_DISKLESS ||
 		pd->new.disk == DRBD_D_FAILED ||
-		pd->new.disk == DRBD_D_OUTDATED);
+		(pd->new.disk == DRBD_D_OUTDATED &&
+		 (pd->bitmap || pd->new.repl != DRBD_R_OFF)));
 }
 
 static bool own_disk_fails(const struct drbd_state_dev *dev)

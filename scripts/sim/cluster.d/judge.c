@@ -712,8 +712,14 @@ void judge_detach_ended(struct node *n, int vol)
 void judge_split_brain(struct node *n, int peer, bool by_policy)
 {
 	bool real = world.ruined || (new_generation_lost && (!guarded() || world.max_protocol < 124));
+	bool by_role;
 
 	judge_observe();
+	/* Only discard-secondary does not depend on after-sb-0pri. */
+	by_role = by_policy && world.net_conf.after_sb_1p == DRBD_ASB_DISCARD_SECONDARY &&
+		  n->view.primary != world.node[peer]->view.primary;
+	if (by_policy && !by_role && !world.net_conf.after_sb_0p)
+		return;
 	/* "To keep a third node from reporting it, that also takes quorum". The former Primary itself has to go back. */
 	real |= unsent_uuid && !(unsent_uuid & (ID(n) | ID(world.node[peer]))) && !guarded();
 	for_each_volume(v)
@@ -722,6 +728,12 @@ void judge_split_brain(struct node *n, int peer, bool by_policy)
 		failure(guarded() ? "split brain despite quorum or fencing" : "false split brain",
 			"n%d reports one with n%d, but %s", n->id, peer,
 			guarded() ? "only one side can have completed writes" : "no node was used that another Primary had left behind");
+	if (by_role && !world.net_conf.after_sb_0p)
+		return judge_discard(n->view.primary ? ID(n) : ID(world.node[peer]));
+	/* discard-zero-changes gives up no completed write. */
+	if (by_policy && world.net_conf.after_sb_0p == DRBD_ASB_DISCARD_ZERO &&
+	    world.net_conf.after_sb_1p != DRBD_ASB_DISCARD_SECONDARY)
+		return judge_discard(0);
 	if (by_policy)
 		return judge_discard(ID(n) | ID(world.node[peer]));
 	world.count[N_SPLIT] += !world.split_brain;

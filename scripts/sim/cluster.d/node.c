@@ -550,7 +550,7 @@ int node_helper(char **argv, char **envp)
 		return 0;
 	if (!strcmp(argv[1], "split-brain"))
 		judge_split_brain(life->node, peer, false);
-	if (!strcmp(argv[1], "initial-split-brain") && world.net_conf.after_sb_0p)
+	if (!strcmp(argv[1], "initial-split-brain"))
 		judge_split_brain(life->node, peer, true);
 	if (!strcmp(argv[1], "fence-peer") || !strcmp(argv[1], "before-resync-target"))
 		life->helpers_crossed |= life->undoing[fence] > 0;
