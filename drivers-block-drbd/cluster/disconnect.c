@@ -29,7 +29,8 @@ static bool drbd_must_outdate(const struct drbd_state_conn *sc,
 
 /*
  * With fencing or quorum, a graceful disconnect between a Primary and a
- * Secondary outdates the Secondary.
+ * Secondary outdates the Secondary. If its disk has become UpToDate only after
+ * our request, it may not have been asked to, and must not count as Outdated.
  */
 static void drbd_disconnect_modify(struct drbd_resource *res,
 				   struct drbd_local_change *own, bool apply)
@@ -37,6 +38,7 @@ static void drbd_disconnect_modify(struct drbd_resource *res,
 	struct drbd_connection *conn = own->arg;
 	struct drbd_state_vector *s = &res->st.s;
 	int c = drbd_states_conn(&res->st, conn->node_id);
+	bool asked = !apply || own->req.mask & DRBD_STATE_PDSK;
 	struct drbd_state_conn *sc;
 	unsigned int d;
 
@@ -54,7 +56,7 @@ static void drbd_disconnect_modify(struct drbd_resource *res,
 			if (sc->old.peer_role == DRBD_ROLE_PRIMARY &&
 			    drbd_must_outdate(sc, s->dev[d].new.disk))
 				s->dev[d].new.disk = DRBD_D_OUTDATED;
-			else if (s->old.role == DRBD_ROLE_PRIMARY &&
+			else if (s->old.role == DRBD_ROLE_PRIMARY && asked &&
 				 drbd_must_outdate(sc, pd->new.disk))
 				pd->new.disk = DRBD_D_OUTDATED;
 		}

@@ -165,9 +165,12 @@ void drbd_handshake_send(struct drbd_connection *conn)
 /* Does @node lose a split brain along with the peer, whose data it has? */
 static bool drbd_loses_with_peer(struct drbd_peer_device *pd, int node)
 {
+	/* It may have fenced our disk, possibly before the attach. */
+	if (pd->dev->outdated || !pd->dev->was_up_to_date)
+		return false;
 	/* With quorum, it may have completed more writes with our vote. */
 	return pd->hs.notices & DRBD_HS_INITIAL_SPLIT_BRAIN &&
-	       !pd->dev->res->st.s.quorum_on && !pd->dev->outdated &&
+	       !pd->dev->res->st.s.quorum_on &&
 	       !pd->uuids.bitmap[node] && pd->dev->uuids.slots[node].uuid;
 }
 

@@ -80,6 +80,7 @@ void drbd_volume_uuid_env(struct drbd_device *dev, struct drbd_uuid_env *env)
 	env->role = s->old.role;
 	env->disk = s->dev[d].old.disk;
 	env->sources = dev->sources;
+	env->kept_primary = dev->kept_primary;
 	env->stable_source = dev->stable_source;
 	env->had_two_primaries = res->cluster.had_two_primaries;
 	env->members = s->old.members;
@@ -112,10 +113,6 @@ void drbd_volume_uuid_env(struct drbd_device *dev, struct drbd_uuid_env *env)
 						   DRBD_D_INCONSISTENT,
 			.uuids = pd && pd->uuids_valid ? &pd->uuids : NULL,
 		};
-		if (conn &&
-		    (conn->conf.after_sb_0p == DRBD_ASB_DISCARD_YOUNGER ||
-		     conn->conf.after_sb_0p == DRBD_ASB_DISCARD_OLDER))
-			env->peer[sc->node_id].kept_primary = sp->primaries;
 		/* Left Inconsistent with our UUID, which thus proves nothing */
 		if (pd && sp->old.repl == DRBD_R_OFF &&
 		    sp->old.disk == DRBD_D_INCONSISTENT &&
@@ -260,6 +257,21 @@ static bool drbd_both_up_to_date(const struct drbd_state_vector *s,
 	       sp->old.repl == DRBD_R_ESTABLISHED;
 }
 
+/* Two after-sb-0pri policies need this, even after del-peer and new-peer. */
+static void drbd_update_kept_primary(struct drbd_device *dev, int node,
+				     const struct drbd_state_pd *sp)
+{
+	struct drbd_connection *conn = xa_load(&dev->res->connections, node);
+
+	if (!conn || !conn->connects)
+		return;
+	dev->kept_primary &= ~drbd_node_mask(node);
+	if (sp->primaries &&
+	    (conn->conf.after_sb_0p == DRBD_ASB_DISCARD_YOUNGER ||
+	     conn->conf.after_sb_0p == DRBD_ASB_DISCARD_OLDER))
+		dev->kept_primary |= drbd_node_mask(node);
+}
+
 /* Forget why a peer might differ, once it is in sync. */
 static void drbd_peer_device_state_changed(struct drbd_device *dev,
 					   unsigned int d, unsigned int c)
@@ -269,6 +281,7 @@ static void drbd_peer_device_state_changed(struct drbd_device *dev,
 	int node_id = s->conn[c].node_id;
 	u64 peer = drbd_node_mask(node_id);
 
+	drbd_update_kept_primary(dev, node_id, sp);
 	if (s->conn[c].old.peer_role == DRBD_ROLE_PRIMARY ||
 	    (sp->old.repl != DRBD_R_OFF && sp->old.disk > DRBD_D_NEGOTIATING))
 		dev->uuids.invalidated = false;
@@ -331,8 +344,12 @@ void drbd_device_state_changed(struct drbd_device *dev)
 		    !dev->uuids.slots[n].uuid)
 			dev->partial[n] = 0;
 	}
-	if (s->dev[d].old.disk == DRBD_D_UP_TO_DATE)
+	if (s->dev[d].old.disk == DRBD_D_UP_TO_DATE) {
 		dev->sources = 0;
+		dev->was_up_to_date = true;
+	}
+	if (s->dev[d].old.disk < DRBD_D_INCONSISTENT)
+		dev->was_up_to_date = false;
 	if (s->dev[d].old.disk != DRBD_D_INCONSISTENT)
 		dev->uuids.invalidated = false;
 	for (c = 0; c < s->nconn; c++)

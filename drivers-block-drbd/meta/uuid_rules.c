@@ -348,7 +348,7 @@ u64 drbd_uuid_save_in_slots(struct drbd_uuids *ids,
 		}
 		drbd_uuid_set_slot(ids, n, prev, dagtag);
 		slot->fallback = fallback;
-		if (peer->kept_primary)
+		if (env->kept_primary & drbd_node_mask(n))
 			slot->uuid |= DRBD_UUID_PRIMARY;
 	}
 	return behind;

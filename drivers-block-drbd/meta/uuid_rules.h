@@ -51,7 +51,6 @@ struct drbd_uuid_peer {
 	bool no_bitmap:1;		/* it is intentionally diskless */
 	bool told_stable:1;		/* @told had DRBD_UUID_FLAG_STABLE */
 	bool sees_inconsistent:1;	/* our disk, in its last P_STATE */
-	bool kept_primary:1;		/* it left a Primary on our side */
 	u8 role;			/* enum drbd_node_role */
 	u8 disk;			/* enum drbd_disk */
 	u8 repl;			/* enum drbd_repl */
@@ -77,6 +76,7 @@ struct drbd_uuid_env {
 	u64 members;	/* mask of the nodes that may be online */
 	/* mask of the nodes that are forgotten, though a peer may list them */
 	u64 removed;
+	u32 kept_primary;	/* nodes that left a Primary on our side */
 	bool csums;	/* some connection has csums-alg */
 	bool had_two_primaries;	/* as in &struct drbd_cluster */
 	struct drbd_uuid_peer peer[DRBD_NODES];	/* by node id */

@@ -69,6 +69,7 @@ static void swap_device_nodes(struct drbd_device *dev)
 	dev->write_failed = swap_mask_nodes(dev->write_failed);
 	dev->left_out = swap_mask_nodes(dev->left_out);
 	dev->forgotten = swap_mask_nodes(dev->forgotten);
+	dev->kept_primary = swap_mask_nodes(dev->kept_primary);
 	dev->rivals = swap_mask_nodes(dev->rivals);
 	dev->synced = swap_mask_nodes(dev->synced);
 	dev->uncompared = swap_mask_nodes(dev->uncompared);

@@ -455,11 +455,14 @@ static bool drbd_use_csums(struct drbd_peer_device *pd)
 	const struct drbd_net_conf *conf = &pd->conn->conf;
 	const struct drbd_state_pd *sp = drbd_pd_state(pd);
 	int d = drbd_states_dev(st, pd->dev->volume);
+	/* In the 8.4 protocol, we also send this flag without a crash. */
+	bool peer_crashed = pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY &&
+			    !drbd_conn_is_84(pd->conn);
 
 	lockdep_assert_held(&pd->dev->res->st.lock);
 
 	return pd->conn->link.version >= PROTO_CSUMS && conf->csums_alg[0] &&
-	       (!conf->csums_after_crash_only ||
+	       (!conf->csums_after_crash_only || peer_crashed ||
 		st->s.dev[d].old.crashed_primary || sp->old.reconcile_running);
 }
 

@@ -194,10 +194,12 @@ struct drbd_read_counters {
  *   configured peers [S]
  * @settled: peers to which our UUIDs claim newer data, so that a comparison
  *   starts a resync although the current UUIDs are equal [S]
+ * @kept_primary: peers whose bitmap UUID is to get DRBD_UUID_PRIMARY [S]
  * @ask_work: requests a resync that neither side has started
  * @asked: attempts of @ask_work since the disk was last good [S]
  * @unfinished: mask of the sync sources since the disk became Inconsistent [S]
  * @outdated: the admin has asked for the disk to be Outdated
+ * @was_up_to_date: the disk has been UpToDate since it was attached [S]
  * @last_good: current UUID when the disk fell below Consistent, or else 0 [S]
  * @rivals: this node, and those that drbd_disk_is_newest() compares it with;
  *   0 once one of them may have newer data than @last_good [S]
@@ -333,10 +335,12 @@ struct drbd_device {
 	u64 leaving;
 	u64 doubted;
 	u64 settled;
+	u64 kept_primary;
 	struct delayed_work ask_work;
 	unsigned int asked;
 	u64 unfinished;
 	bool outdated;
+	bool was_up_to_date;
 	u64 last_good;
 	u64 rivals;
 	u64 blank;

@@ -384,7 +384,8 @@ static void do_primary(struct life *life, struct step *s)
 		return;
 	if (flag(s, "force") && world.recovery && !life->dead)
 		judge_recover(life->node);
-	app_read_back(life, 8);
+	if (!flag(s, "idle"))
+		app_read_back(life, 8);
 }
 
 void node_demote(struct life *life, bool force)
@@ -425,7 +426,7 @@ static void do_open(struct life *life, struct step *s)
 static void do_resume(struct life *life, struct step *s)
 {
 	node_look(life->node);
-	if (life->node->view.suspended_by_user && !life->node->view.suspended_by_fault)
+	if (flag(s, "force") || (life->node->view.suspended_by_user && !life->node->view.suspended_by_fault))
 		ADMIN(life, 0, NONE, resume_io);
 }
 
@@ -1060,7 +1061,7 @@ static const struct verb verbs[] = {
 	{ "hold", "Nv#", "peek at the first 64 KiB, but stay for ms, and read them again; not waited for", do_hold },
 	{ "open", "Nv", "for writing, which may promote", .command = do_open },
 	{ "close", "N", "", .command = do_close },
-	{ "primary", "N [force]", "and read back the last writes", .command = do_primary },
+	{ "primary", "N [force] [idle]", "and read back the last writes, unless idle", .command = do_primary },
 	{ "secondary", "N [force]", "", .command = do_secondary },
 	{ "secondary-busy", "N", "without closing; fail unless that is refused at once", .command = do_secondary_busy },
 	{ "up", "N", "drbdadm adjust", .command = do_up },
@@ -1089,7 +1090,7 @@ static const struct verb verbs[] = {
 	{ "pause-sync", "Npv", "", .command = do_pause },
 	{ "resume-sync", "Npv", "", .command = do_unpause },
 	{ "suspend-io", "N [flush] [freeze]", "freeze: flush each volume first", .command = do_suspend },
-	{ "resume-io", "N", "", .command = do_resume },
+	{ "resume-io", "N [force]", "force: also if I/O is suspended for a fault", .command = do_resume },
 	{ "set", "Nww", "change an option", .command = do_set },
 	{ "grow", "v#", "all backing disks, by KiB", do_grow },
 	{ "resize", "Nv [clean]", "", .command = do_resize },
