@@ -344,12 +344,12 @@ void drbd_device_state_changed(struct drbd_device *dev)
 		    !dev->uuids.slots[n].uuid)
 			dev->partial[n] = 0;
 	}
-	if (s->dev[d].old.disk == DRBD_D_UP_TO_DATE) {
-		dev->sources = 0;
+	if (s->dev[d].old.disk == DRBD_D_UP_TO_DATE)
 		dev->was_up_to_date = true;
-	}
-	if (s->dev[d].old.disk < DRBD_D_INCONSISTENT)
+	else if (s->dev[d].old.disk < DRBD_D_INCONSISTENT)
 		dev->was_up_to_date = false;
+	if (s->dev[d].old.disk == DRBD_D_UP_TO_DATE)
+		dev->sources = 0;
 	if (s->dev[d].old.disk != DRBD_D_INCONSISTENT)
 		dev->uuids.invalidated = false;
 	for (c = 0; c < s->nconn; c++)
