@@ -28,9 +28,10 @@ def test_queue_freeze_below_a_plugging_driver(cluster):
     resource.primary(node)
     node.sh("drbdmeta --force 1 v09 /dev/vdb flex-external create-md 1 && drbdsetup new-resource top 0 && "
             "drbdsetup new-minor top 1 0 && drbdsetup attach 1 /dev/drbd0 /dev/vdb flexible && drbdsetup primary top --force")
-    freezer = node.spawn("until [ -e /tmp/stop ]; do echo 512 >/sys/block/drbd0/queue/max_sectors_kb || exit; done")
+    # Without the pause, the queue can be frozen again each time before the writer gets the CPU.
+    freezer = node.spawn("until [ -e /tmp/stop ]; do echo 512 >/sys/block/drbd0/queue/max_sectors_kb || exit; sleep 0.01; done")
     node.sh("fio --name=batches --filename=/dev/drbd1 --direct=1 --ioengine=libaio --iodepth=40 --iodepth_batch=40 "
-            "--iodepth_batch_complete=40 --rw=randwrite --size=4M --loops=3 && touch /tmp/stop", 120)
+            "--iodepth_batch_complete=40 --rw=randwrite --size=4M --loops=20 && touch /tmp/stop", 120)
     freezer.check(60)
     node.sh("drbdsetup down top")
     finish(lab, resource)
