@@ -166,7 +166,7 @@ static void quorum_own_vote_test(struct kunit *test)
  *	or X accidentally diskless.
  * @peers: one vote letter each; F is connected and accidentally diskless.
  *	Suffixes: "q" is quorate, "?" may be newer, "!" was outdated by force,
- *	"j" is joining. A "+" makes this a forced promotion.
+ *	"j" is joining, "<" was left behind. A "+" makes this a forced promotion.
  * @had_real, @had: the real and the enforced quorum before the change.
  * @how: * by tiebreaker, N by a quorate peer.
  *
@@ -271,7 +271,12 @@ static const struct decide_row decide_rows[] = {
 	{ 'U', "F? K", MAJ, OFF, 0, 0, 3, 2, 0, 1, 1, 0, '-' },
 	{ 'U', "F? O", MAJ, OFF, 0, 0, 3, 2, 0, 1, 1, 0, '-' },
 	{ 'U', "F? K", MAJ, OFF, 1, 1, 3, 2, 0, 2, 1, 1, '-' },
-	{ 'U', "F? F?", MAJ, OFF, 0, 0, 3, 2, 0, 3, 1, 1, '-' },
+	{ 'U', "F? F?", MAJ, OFF, 0, 0, 3, 2, 0, 1, 1, 0, '-' },
+	{ 'U', "F?< F?", MAJ, OFF, 0, 0, 3, 2, 0, 1, 1, 0, '-' },
+	{ 'U', "F?< F?<", MAJ, OFF, 0, 0, 3, 2, 0, 3, 1, 1, '-' },
+	{ 'U', "F?", MAJ, OFF, 0, 0, 2, 2, 0, 2, 1, 1, '-' },
+	{ 'U', "F? D", MAJ, OFF, 0, 0, 2, 2, 0, 1, 1, 0, '-' },
+	{ 'U', "F? M", MAJ, OFF, 0, 0, 2, 2, 0, 1, 1, 0, '-' },
 	{ 'U', "F? O! +", MAJ, OFF, 0, 0, 2, 2, 0, 2, 1, 1, '-' },
 	{ 'U', "F? O!", MAJ, OFF, 0, 0, 3, 2, 0, 1, 1, 0, '-' },
 	{ 'U', "K! K!", MAJ, OFF, 1, 1, 3, 2, 0, 1, 1, 0, '-' },
@@ -398,7 +403,9 @@ static void quorum_decide_test(struct kunit *test)
 			nodes[id - 1].joining = true;
 		if (*p == '+')
 			self.forced = true;
-		if (strchr("q?!j+ ", *p))
+		if (*p == '<')
+			nodes[id - 1].left_behind = true;
+		if (strchr("q?!j+< ", *p))
 			continue;
 		if (strchr("12", *p)) {
 			self.redundancy_of = *p - '0';

@@ -200,6 +200,29 @@ static bool drbd_voter_may_be_newer(const struct drbd_peer_device *pd,
 		drbd_uuid_is_behind(&pd->dev->uuids, sp->current_uuid));
 }
 
+/*
+ * A lost diskless Primary is no voter, but it can make the Outdated disks of
+ * its generation UpToDate. Is there one that has no successor here?
+ */
+static bool drbd_diskless_primary_lost(const struct drbd_state_vector *s,
+				       unsigned int d)
+{
+	bool lost = false;
+	unsigned int c;
+
+	for (c = 0; c < s->nconn; c++) {
+		const struct drbd_state_conn *sc = &s->conn[c];
+
+		if (sc->new.peer_role == DRBD_ROLE_PRIMARY)
+			return false;
+		if (sc->new.cstate < DRBD_C_CONNECTED &&
+		    !drbd_state_pd(s, d, c)->bitmap)
+			lost |= sc->old.peer_role == DRBD_ROLE_PRIMARY ||
+				sc->old.was_primary;
+	}
+	return lost && s->old.role != DRBD_ROLE_PRIMARY;
+}
+
 static void drbd_state_compute_quorum(struct drbd_states *st, unsigned int d,
 				      unsigned int flags,
 				      struct drbd_quorum_result *result)
@@ -223,6 +246,7 @@ static void drbd_state_compute_quorum(struct drbd_states *st, unsigned int d,
 		.members = st->s.new.members,
 		.redundancy_of = sd->old.redundancy_of,
 	};
+	bool doubt_all = drbd_diskless_primary_lost(&st->s, d);
 	unsigned int c, i;
 
 	for (i = 0; i < DRBD_NODES; i++) {
@@ -247,8 +271,10 @@ static void drbd_state_compute_quorum(struct drbd_states *st, unsigned int d,
 		node->bitmap = sp->bitmap;
 		node->tiebreaker = !pd || pd->conf.peer_tiebreaker;
 		node->remote_read = st->s.conn[c].allow_remote_read;
-		node->doubted = pd && !dev->uuids.slots[id].uuid &&
-				dev->doubted & drbd_node_mask(id);
+		node->left_behind = pd && dev->uuids.slots[id].uuid;
+		node->doubted = pd && !node->left_behind &&
+				(doubt_all ||
+				 dev->doubted & drbd_node_mask(id));
 		node->quorate = pd && pd->quorate;
 		node->joining = pd && pd->state.conn < DRBD_R_ESTABLISHED;
 		node->forced_out = sp->new.forced_out;

@@ -159,10 +159,21 @@ enum drbd_vote drbd_quorum_vote(const struct drbd_quorum_self *self,
 	return DRBD_VOTE_UNKNOWN;
 }
 
+/* Are @n of the reachable voters a majority, if need be with a tiebreaker? */
+static bool votes_are_majority(const struct drbd_quorum_counts *counts,
+			       unsigned int n)
+{
+	const unsigned int *votes = counts->votes;
+	bool tiebreaker = votes[DRBD_VOTE_DISKLESS] || votes[DRBD_VOTE_MISSING];
+
+	return 2 * n + tiebreaker >
+	       votes[DRBD_VOTE_UP_TO_DATE] + votes[DRBD_VOTE_PRESENT];
+}
+
 /*
- * A voter with &drbd_quorum_node.maybe_newer may have formed a quorum with the
- * absent ones, and no resync would bring us their writes. It can only preserve
- * quorum.
+ * Voters with &drbd_quorum_node.maybe_newer may have formed a quorum, with the
+ * absent ones or by themselves, and no resync would bring us their writes. They
+ * can only preserve quorum.
  */
 static void discount_unproven_votes(const struct drbd_quorum_self *self,
 				    const struct drbd_quorum_node *nodes,
@@ -170,7 +181,7 @@ static void discount_unproven_votes(const struct drbd_quorum_self *self,
 {
 	bool diskless = quorum_without_metadata(self);
 	unsigned int unproven = 0, behind = 0;
-	bool absent = false;
+	bool absent = false, rival = false;
 	int i;
 
 	for (i = 0; i < DRBD_NODES; i++) {
@@ -190,6 +201,9 @@ static void discount_unproven_votes(const struct drbd_quorum_self *self,
 		if (!diskless && vote == DRBD_VOTE_PRESENT &&
 		    nodes[i].maybe_newer && nodes[i].has_uuid)
 			absent = true;
+		if (vote == DRBD_VOTE_PRESENT && nodes[i].maybe_newer &&
+		    !nodes[i].left_behind)
+			rival = true;
 	}
 	/*
 	 * A disk that is Outdated or worse may have voted for a generation that
@@ -198,7 +212,8 @@ static void discount_unproven_votes(const struct drbd_quorum_self *self,
 	 */
 	if (diskless && absent)
 		unproven += behind;
-	if (absent || diskless) {
+	if (absent || diskless ||
+	    (rival && votes_are_majority(counts, unproven))) {
 		counts->votes[DRBD_VOTE_PRESENT] -= unproven;
 		counts->votes[DRBD_VOTE_UNKNOWN] += unproven;
 	}

@@ -75,6 +75,7 @@ struct drbd_quorum_node {
 	/* it may have newer data, but one of us has no disk to compare with */
 	bool maybe_newer;
 	bool has_uuid;		/* it has reported a current UUID */
+	bool left_behind;	/* metadata: it has a bitmap UUID */
 };
 
 struct drbd_quorum_counts {
