@@ -35,8 +35,11 @@ static struct world *new_world(struct kunit *test)
 	};
 	for (i = 0; i < PEERS; i++)
 		w->conn[i] = (struct drbd_state_conn) {
-			.node_id = i + 1, .protocol = 124, .allow_remote_read = true,
-			.old = { .cstate = DRBD_C_CONNECTED, .peer_role = DRBD_ROLE_SECONDARY },
+			.node_id = i + 1, .protocol = 124,
+			.old = {
+				.cstate = DRBD_C_CONNECTED, .peer_role = DRBD_ROLE_SECONDARY,
+				.allow_remote_read = true,
+			},
 		};
 	for (i = 0; i < VOLUMES; i++)
 		w->dev[i] = (struct drbd_state_dev) {
@@ -234,7 +237,7 @@ static void access_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_state_has_good_data(&w->s, 1, DRBD_NEW));
 	drbd_state_pd(&w->s, 1, 0)->new.disk = DRBD_D_CONSISTENT;
 	KUNIT_EXPECT_TRUE(test, drbd_state_has_good_data(&w->s, 1, DRBD_NEW));
-	w->conn[1].allow_remote_read = false;
+	w->conn[1].new.allow_remote_read = false;
 	KUNIT_EXPECT_FALSE(test, drbd_state_has_good_data(&w->s, 1, DRBD_NEW));
 	KUNIT_EXPECT_TRUE(test, drbd_state_has_good_data(&w->s, 0, DRBD_NEW));
 	KUNIT_EXPECT_TRUE(test, drbd_state_has_good_data(&w->s, 1, DRBD_OLD));

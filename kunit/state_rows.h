@@ -79,7 +79,7 @@ static const struct rows_field rows_fields[] = {
 	ROWS_CONF("fencing", 'C', 'W', drbd_state_conn, fencing),
 	ROWS_CONF("two-primaries", 'C', 'B', drbd_state_conn, two_primaries),
 	ROWS_CONF("verify-alg", 'C', 'B', drbd_state_conn, verify_alg),
-	ROWS_CONF("remote-read", 'C', 'B', drbd_state_conn, allow_remote_read),
+	ROWS_VAL("remote-read", 'C', 'B', drbd_conn_vals, allow_remote_read),
 	ROWS_VAL("disk", 'D', 'D', drbd_dev_vals, disk),
 	ROWS_VAL("have_quorum", 'D', 'B', drbd_dev_vals, have_quorum),
 	ROWS_VAL("real_quorum", 'D', 'B', drbd_dev_vals, quorum),
@@ -147,8 +147,11 @@ static inline void rows_base(struct rows_world *w, unsigned int peers, unsigned 
 	for (c = 0; c < peers; c++)
 		w->conn[c] = (struct drbd_state_conn) {
 			.node_id = c + 1,
-			.old = { .cstate = DRBD_C_CONNECTED, .peer_role = DRBD_ROLE_SECONDARY },
-			.protocol = 124, .features = ~0U, .allow_remote_read = true,
+			.old = {
+				.cstate = DRBD_C_CONNECTED, .peer_role = DRBD_ROLE_SECONDARY,
+				.allow_remote_read = true,
+			},
+			.protocol = 124, .features = ~0U,
 		};
 	for (d = 0; d < volumes; d++) {
 		w->dev[d] = (struct drbd_state_dev) {
@@ -336,9 +339,9 @@ static inline bool rows_off(struct rows_world *w, enum drbd_state_when when, con
 			return false;
 	}
 	if (when == DRBD_OLD)
-		w->conn[c].old = (struct drbd_conn_vals) { .cstate = cstate };
+		w->conn[c].old = (struct drbd_conn_vals) { .cstate = cstate, .allow_remote_read = true };
 	else
-		w->conn[c].new = (struct drbd_conn_vals) { .cstate = cstate };
+		w->conn[c].new = (struct drbd_conn_vals) { .cstate = cstate, .allow_remote_read = true };
 	for (d = 0; d < w->s.ndev; d++) {
 		struct drbd_state_pd *pd = drbd_state_pd(&w->s, d, c);
 		struct drbd_pd_vals *vals = when == DRBD_OLD ? &pd->old : &pd->new;

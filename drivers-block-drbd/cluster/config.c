@@ -131,12 +131,8 @@ static bool drbd_protocol_options_differ(const struct drbd_net_conf *a,
 	       strcmp(a->integrity_alg, b->integrity_alg);
 }
 
-/*
- * Turning off allow-remote-read can take away the last good disk. The state
- * rules do not see the old value, so propose to suspend I/O. They drop that
- * unless on-no-data-accessible calls for it.
- */
-static void drbd_forbid_remote_read(struct drbd_connection *conn)
+/* The state rules must see both values, to notice that data comes or goes. */
+static void drbd_set_remote_read(struct drbd_connection *conn, bool allow)
 {
 	struct drbd_states *st = &conn->res->st;
 	struct drbd_change chg;
@@ -144,11 +140,10 @@ static void drbd_forbid_remote_read(struct drbd_connection *conn)
 
 	drbd_change_begin(&chg, st, DRBD_CHG_HARD | DRBD_CHG_FORCE_RECALC);
 	chg.cause = "net-options";
-	conn->conf.allow_remote_read = false;
+	conn->conf.allow_remote_read = allow;
 	c = drbd_states_conn(st, conn->node_id);
 	if (c >= 0)
-		st->s.conn[c].allow_remote_read = false;
-	st->s.new.susp_nod = true;
+		st->s.conn[c].new.allow_remote_read = allow;
 	drbd_change_end(&chg);
 }
 
@@ -182,8 +177,8 @@ static int drbd_net_options_apply(struct drbd_cmd *cmd,
 	*algs = link.protocol &&
 		(strcmp(conf->verify_alg, conn->conf.verify_alg) ||
 		 strcmp(conf->csums_alg, conn->conf.csums_alg));
-	if (conn->conf.allow_remote_read && !conf->allow_remote_read)
-		drbd_forbid_remote_read(conn);
+	if (conn->conf.allow_remote_read != conf->allow_remote_read)
+		drbd_set_remote_read(conn, conf->allow_remote_read);
 	spin_lock_irq(&res->st.lock);
 	conn->conf = *conf;
 	if (update && drbd_sender_queue(conn, &update->job))

@@ -151,7 +151,7 @@ static void drbd_state_refresh_inputs(struct drbd_states *st)
 		sc->two_primaries = conn->conf.two_primaries;
 		sc->async = conn->conf.wire_protocol != DRBD_PROTOCOL_C;
 		sc->verify_alg = conn->conf.verify_alg[0];
-		sc->allow_remote_read = conn->conf.allow_remote_read;
+		sc->old.allow_remote_read = conn->conf.allow_remote_read;
 		sc->unmet = !conn->connects;
 		sc->voted = drbd_twopc_connects(tp, sc->node_id) &&
 			    tp->state == DRBD_TWOPC_REPLIED &&
@@ -270,7 +270,7 @@ static void drbd_state_compute_quorum(struct drbd_states *st, unsigned int d,
 				  sp->old.disk == sp->new.disk;
 		node->bitmap = sp->bitmap;
 		node->tiebreaker = !pd || pd->conf.peer_tiebreaker;
-		node->remote_read = st->s.conn[c].allow_remote_read;
+		node->remote_read = st->s.conn[c].new.allow_remote_read;
 		node->left_behind = pd && dev->uuids.slots[id].uuid;
 		node->doubted = pd && !node->left_behind &&
 				(doubt_all ||

@@ -100,7 +100,7 @@ void drbd_volume_uuid_env(struct drbd_device *dev, struct drbd_uuid_env *env)
 		env->csums |= conn && conn->conf.csums_alg[0];
 		env->peer[sc->node_id] = (struct drbd_uuid_peer) {
 			.configured = true,
-			.remote_read = sc->allow_remote_read,
+			.remote_read = sc->old.allow_remote_read,
 			.no_bitmap = !sp->bitmap,
 			.role = sc->old.peer_role,
 			.disk = sp->old.disk,

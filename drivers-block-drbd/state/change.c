@@ -346,8 +346,8 @@ int drbd_states_add_conn(struct drbd_states *st, int node_id)
 	conn->node_id = node_id;
 	conn->old.cstate = DRBD_C_STANDALONE;
 	conn->old.peer_role = DRBD_ROLE_UNKNOWN;
+	conn->old.allow_remote_read = true;
 	conn->new = conn->old;
-	conn->allow_remote_read = true;
 	for (d = 0; d < mem.ndev; d++) {
 		struct drbd_state_pd *pd = drbd_state_pd(&st->s, d, c);
 

@@ -201,7 +201,7 @@ static bool exposed_data_ambiguous(const struct check_ctx *at)
 	for (c = 0; c < s->nconn; c++) {
 		const struct drbd_state_pd *pd = drbd_state_pd(s, at->d, c);
 
-		if (!s->conn[c].allow_remote_read ||
+		if (!s->conn[c].new.allow_remote_read ||
 		    pd->new.disk != DRBD_D_UP_TO_DATE || !pd->current_uuid)
 			continue;
 		if (uuid && !drbd_uuid_equal(pd->current_uuid, uuid))

@@ -232,17 +232,17 @@ static bool own_disk_passed_on_error(const struct drbd_state_vector *s,
 	       drbd_state_has_good_data(s, d, DRBD_NEW);
 }
 
-/* Will the replicas diverge with the next write? */
+/* Will the next write make replicas diverge? Assume so on losing access. */
 static bool wants_new_uuid(const struct drbd_state_vector *s, unsigned int d)
 {
+	bool good = drbd_state_has_good_data(s, d, DRBD_NEW);
 	unsigned int c;
 
 	if (s->new.role == DRBD_ROLE_PRIMARY &&
 	    (s->old.role != DRBD_ROLE_PRIMARY || own_disk_recovers(s, d) ||
 	     own_disk_passed_on_error(s, d) || drbd_state_uuid_declined(s, d) ||
-	     (own_disk_fails(&s->dev[d]) &&
-	      (drbd_state_has_good_data(s, d, DRBD_OLD) ||
-	       drbd_state_has_good_data(s, d, DRBD_NEW)))))
+	     (good && own_disk_fails(&s->dev[d])) ||
+	     (!good && drbd_state_has_good_data(s, d, DRBD_OLD))))
 		return true;
 	for (c = 0; c < s->nconn; c++) {
 		if (peer_wants_new_uuid(s, d, c))
@@ -322,7 +322,7 @@ static u64 exposable_uuid(const struct drbd_state_vector *s, unsigned int d)
 	for (c = 0; c < s->nconn; c++) {
 		const struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
 
-		if (s->conn[c].allow_remote_read &&
+		if (s->conn[c].new.allow_remote_read &&
 		    pd->new.disk == DRBD_D_UP_TO_DATE &&
 		    !pd->predecessor_armed &&
 		    !peer_uuid_may_be_stale(s, d, c) &&

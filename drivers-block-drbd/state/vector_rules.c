@@ -429,7 +429,7 @@ bool drbd_state_has_good_data(const struct drbd_state_vector *s, unsigned int d,
 		const struct drbd_pd_vals *pd =
 			drbd_state_vals(drbd_state_pd(s, d, c), when);
 
-		if (s->conn[c].allow_remote_read &&
+		if (drbd_state_vals(&s->conn[c], when)->allow_remote_read &&
 		    pd->disk == DRBD_D_UP_TO_DATE)
 			return true;
 	}

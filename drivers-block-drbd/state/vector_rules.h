@@ -81,6 +81,8 @@ struct drbd_conn_vals {
 	 * promotion since, whose COMMIT we may have missed
 	 */
 	bool may_be_primary;
+	/* an option, but changing it can give or take access to data */
+	bool allow_remote_read;
 };
 
 /* State of a device */
@@ -181,7 +183,6 @@ struct drbd_state_conn {
 	bool two_primaries;
 	bool verify_alg;	/* a verify algorithm is configured */
 	bool async;		/* protocol A or B */
-	bool allow_remote_read;
 	bool unmet;		/* it has never been Connected */
 	bool voted;		/* we have agreed to the peer's connect */
 };
