@@ -494,6 +494,7 @@ static bool would_outdate_newer_data(const struct drbd_handshake *h,
 	       h->disk == DRBD_D_UP_TO_DATE &&
 	       h->peer_role != DRBD_ROLE_PRIMARY &&
 	       (h->attach || h->peer_disk == DRBD_D_OUTDATED ||
+		(h->peer_disk == DRBD_D_INCONSISTENT && h->last_disk) ||
 		(h->peer_disk == DRBD_D_UP_TO_DATE &&
 		 (h->c.view->dirty_bits || h->last_disk) &&
 		 h->c.view->flags & DRBD_UUID_FLAG_STABLE)) &&
