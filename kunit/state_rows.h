@@ -338,10 +338,8 @@ static inline bool rows_off(struct rows_world *w, enum drbd_state_when when, con
 		    (comma < n && !rows_value('D', word + 6 + comma, n - comma - 1, &disk)))
 			return false;
 	}
-	if (when == DRBD_OLD)
-		w->conn[c].old = (struct drbd_conn_vals) { .cstate = cstate, .allow_remote_read = true };
-	else
-		w->conn[c].new = (struct drbd_conn_vals) { .cstate = cstate, .allow_remote_read = true };
+	*drbd_state_vals(&w->conn[c], when) =
+		(struct drbd_conn_vals) { .cstate = cstate, .allow_remote_read = true };
 	for (d = 0; d < w->s.ndev; d++) {
 		struct drbd_state_pd *pd = drbd_state_pd(&w->s, d, c);
 		struct drbd_pd_vals *vals = when == DRBD_OLD ? &pd->old : &pd->new;
