@@ -808,6 +808,9 @@ int drbd_uuid_pick_source(const struct drbd_uuids *ids,
 
 	if (env->disk < DRBD_D_INCONSISTENT || env->disk > DRBD_D_CONSISTENT)
 		return DRBD_NO_NODE;
+	/* A Primary without a good disk is no source; ask the ones it uses. */
+	if (drbd_uuid_authoritative(env) && !drbd_uuid_good_primaries(env))
+		maybe_good = false;
 	for (n = 0; n < DRBD_NODES; n++) {
 		const struct drbd_uuid_peer *peer = &env->peer[n];
 
