@@ -685,7 +685,7 @@ static noinline_for_stack bool drbd_peer_lagged(struct drbd_peer_device *pd)
 		/* Remember that there is a better disk, as we may lose that. */
 		if (drbd_uuid_data_accessible(&env))
 			*lagged = dev->uuids.exposed;
-		else if (drbd_flushed_disk_absent(dev))
+		else if (drbd_flushed_disk_absent(dev, pd->conn->node_id))
 			return pd->state.disk >= DRBD_D_OUTDATED;
 	}
 	if (!*lagged || !drbd_uuid_equal(*lagged, dev->uuids.exposed) ||

@@ -303,7 +303,7 @@ int drbd_outgoing_init(struct drbd_connection *conn);
 void drbd_outgoing_destroy(struct drbd_connection *conn);
 void drbd_outgoing_up(struct drbd_connection *conn);
 void drbd_outgoing_stop(struct drbd_connection *conn);
-bool drbd_flushed_disk_absent(struct drbd_device *dev);
+bool drbd_flushed_disk_absent(struct drbd_device *dev, int node);
 void drbd_note_lost_writes(struct drbd_resource *res, int node);
 void drbd_outgoing_lost(struct drbd_connection *conn);
 bool drbd_sender_queue(struct drbd_connection *conn,

@@ -249,6 +249,8 @@ static void drbd_barrier_ack_apply(struct drbd_connection *conn,
 			      (DRBD_REQ_NET_OK | DRBD_REQ_NET_PENDING);
 
 		dev = req->dev;
+		if (stored && req->r.size)
+			dev->flushed_to[peer] = req->dagtag;
 		drbd_req_event(req, DRBD_REQ_EV_BARRIER_ACK, peer, false);
 		/* The peer may have no disk for the other volumes. */
 		if (stored && dev->exposed.unacked &&

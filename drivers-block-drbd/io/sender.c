@@ -1042,6 +1042,8 @@ static bool drbd_may_lack_writes(struct drbd_resource *res, int node)
 	unsigned long v;
 
 	xa_for_each(&res->devices, v, dev) {
+		if (drbd_uuid_unset(dev->uuids.exposed))
+			continue;
 		if (drbd_uuid_equal(dev->unflushed[node], dev->uuids.exposed) ||
 		    drbd_uuid_equal(dev->lagged[node], dev->uuids.exposed))
 			return true;
@@ -1049,8 +1051,8 @@ static bool drbd_may_lack_writes(struct drbd_resource *res, int node)
 	return false;
 }
 
-/* Was a peer lost with the exposed data, all of it flushed? */
-bool drbd_flushed_disk_absent(struct drbd_device *dev)
+/* Was a peer lost with all exposed data flushed, and more of it than @node? */
+bool drbd_flushed_disk_absent(struct drbd_device *dev, int node)
 {
 	u64 uuid = dev->uuids.exposed;
 	int n;
@@ -1061,6 +1063,7 @@ bool drbd_flushed_disk_absent(struct drbd_device *dev)
 		if (pd && drbd_pd_repl(pd) == DRBD_R_OFF &&
 		    pd->state.disk >= DRBD_D_OUTDATED &&
 		    drbd_uuid_equal(pd->uuids.current_uuid, uuid) &&
+		    dev->flushed_to[n] > dev->flushed_to[node] &&
 		    !drbd_may_lack_writes(dev->res, n))
 			return true;
 	}

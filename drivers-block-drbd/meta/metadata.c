@@ -279,9 +279,14 @@ static void drbd_peer_device_state_changed(struct drbd_device *dev,
 	const struct drbd_state_vector *s = &dev->res->st.s;
 	const struct drbd_state_pd *sp = drbd_state_pd(s, d, c);
 	int node_id = s->conn[c].node_id;
+	struct drbd_connection *conn = xa_load(&dev->res->connections, node_id);
+	struct drbd_peer_device *pd =
+		conn ? xa_load(&conn->peer_devices, dev->volume) : NULL;
 	u64 peer = drbd_node_mask(node_id);
 
 	drbd_update_kept_primary(dev, node_id, sp);
+	if (pd)
+		pd->lost_primaries &= sp->primaries;
 	if (s->conn[c].old.peer_role == DRBD_ROLE_PRIMARY ||
 	    (sp->old.repl != DRBD_R_OFF && sp->old.disk > DRBD_D_NEGOTIATING))
 		dev->uuids.invalidated = false;
