@@ -1014,6 +1014,21 @@ static void drbd_note_unflushed(struct drbd_resource *res, int node)
 	}
 }
 
+/*
+ * The lost @node has all writes before the oldest one that it has not flushed.
+ * That includes those it got by a resync, which no barrier ack has covered.
+ */
+static void drbd_note_flushed(struct drbd_resource *res, int node)
+{
+	struct drbd_req *req;
+
+	list_for_each_entry_reverse(req, &res->writes, writes) {
+		if (req->r.size && req->r.net[node] & DRBD_REQ_NET_MASK &&
+		    !(req->r.net[node] & DRBD_REQ_NET_DONE))
+			req->dev->flushed_to[node] = req->dagtag - 1;
+	}
+}
+
 /* With protocol A, the lost @node may lack writes that another peer acks. */
 static void drbd_note_lagging_peer(struct drbd_resource *res, int node)
 {
@@ -1074,6 +1089,7 @@ bool drbd_flushed_disk_absent(struct drbd_device *dev, int node)
 void drbd_note_lost_writes(struct drbd_resource *res, int node)
 {
 	drbd_note_unflushed(res, node);
+	drbd_note_flushed(res, node);
 	drbd_note_lagging_peer(res, node);
 }
 
