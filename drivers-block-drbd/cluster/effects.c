@@ -202,10 +202,11 @@ static bool drbd_voter_may_be_newer(const struct drbd_peer_device *pd,
 
 /*
  * A lost diskless Primary is no voter, but it can make the Outdated disks of
- * its generation UpToDate. Is there one that has no successor here?
+ * its generation UpToDate. Is there one that has no successor here? One in
+ * @outlived is of an older generation, unless it has followed a second Primary.
  */
 static bool drbd_diskless_primary_lost(const struct drbd_state_vector *s,
-				       unsigned int d)
+				       unsigned int d, u64 outlived)
 {
 	bool lost = false;
 	unsigned int c;
@@ -215,6 +216,9 @@ static bool drbd_diskless_primary_lost(const struct drbd_state_vector *s,
 
 		if (sc->new.peer_role == DRBD_ROLE_PRIMARY)
 			return false;
+		if (outlived & drbd_node_mask(sc->node_id) &&
+		    !sc->two_primaries)
+			continue;
 		if (sc->new.cstate < DRBD_C_CONNECTED &&
 		    !drbd_state_pd(s, d, c)->bitmap)
 			lost |= sc->old.peer_role == DRBD_ROLE_PRIMARY ||
@@ -246,7 +250,8 @@ static void drbd_state_compute_quorum(struct drbd_states *st, unsigned int d,
 		.members = st->s.new.members,
 		.redundancy_of = sd->old.redundancy_of,
 	};
-	bool doubt_all = drbd_diskless_primary_lost(&st->s, d);
+	bool doubt_all = dev &&
+			 drbd_diskless_primary_lost(&st->s, d, dev->outlived);
 	unsigned int c, i;
 
 	for (i = 0; i < DRBD_NODES; i++) {

@@ -382,6 +382,7 @@ static bool drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 	u64 unconfirmed = 0;
 	bool made = false;
 	u64 old, weak;
+	int node;
 
 	spin_lock_irq(&st->lock);
 	if (!drbd_claim_rotation(dev, forced, true)) {
@@ -397,6 +398,12 @@ static bool drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 	} else {
 		/* The after-sb-0pri policies read the role from the UUID. */
 		drbd_uuid_set_primary(&dev->uuids, env.role);
+	}
+	/* The UUID is only kept if no absent node can have it. */
+	for (node = 0; node < DRBD_NODES; node++) {
+		if (env.peer[node].configured &&
+		    !drbd_uuid_connected(&env.peer[node]))
+			dev->outlived |= drbd_node_mask(node);
 	}
 	if (made) {
 		drbd_uuid_set_exposed(&dev->uuids, dev->uuids.current_uuid,

@@ -290,8 +290,10 @@ static void drbd_peer_device_state_changed(struct drbd_device *dev,
 	if (s->conn[c].old.peer_role == DRBD_ROLE_PRIMARY ||
 	    (sp->old.repl != DRBD_R_OFF && sp->old.disk > DRBD_D_NEGOTIATING))
 		dev->uuids.invalidated = false;
-	if (sp->old.repl != DRBD_R_OFF)
+	if (sp->old.repl != DRBD_R_OFF) {
 		dev->doubted &= ~peer;
+		dev->outlived &= ~peer;
+	}
 	/* It has caught up, so drbd_peer_lagged() need not refuse it again. */
 	if (sp->old.disk == DRBD_D_UP_TO_DATE && dev->cache_lost & peer) {
 		dev->cache_lost &= ~peer;

@@ -193,6 +193,8 @@ struct drbd_read_counters {
  * @doubted: disconnected nodes that a third node may have made UpToDate without
  *   our knowledge; quorum does not rely on them being Outdated, if they are
  *   configured peers [S]
+ * @outlived: disconnected nodes that lack the generation in which this node has
+ *   since used its disk as Primary [S]
  * @settled: peers to which our UUIDs claim newer data, so that a comparison
  *   starts a resync although the current UUIDs are equal [S]
  * @kept_primary: peers whose bitmap UUID is to get DRBD_UUID_PRIMARY [S]
@@ -336,6 +338,7 @@ struct drbd_device {
 	u64 forgotten;
 	u64 leaving;
 	u64 doubted;
+	u64 outlived;
 	u64 settled;
 	u64 kept_primary;
 	struct delayed_work ask_work;
