@@ -790,24 +790,13 @@ void drbd_recheck_restart(struct drbd_peer_device *pd)
 bool drbd_recheck_allowed(struct drbd_peer_device *pd)
 {
 	const struct drbd_state_pd *sp = drbd_pd_state(pd);
-	struct drbd_states *st = &pd->dev->res->st;
-	int c = drbd_states_conn(st, pd->conn->node_id);
 
-	lockdep_assert_held(&st->lock);
+	lockdep_assert_held(&pd->dev->res->st.lock);
 
-	if (drbd_resync_repl(pd) != DRBD_R_ESTABLISHED || pd->resync.gone ||
-	    drbd_req_disk(pd->dev) != DRBD_D_UP_TO_DATE ||
-	    sp->old.disk != DRBD_D_UP_TO_DATE || sp->old.resync_susp_user ||
-	    READ_ONCE(pd->dev->bm.verified) & drbd_recheck_slot_mask(pd))
-		return false;
-	/*
-	 * DRBD 9.3 drops the connection on a P_DATA_REQUEST while Ahead. The
-	 * peer does not tell its on-congestion policy, so assume it is ours.
-	 * If not, a disk that is Behind anyway may have to reconnect.
-	 */
-	return st->s.conn[c].old.peer_role != DRBD_ROLE_PRIMARY ||
-	       pd->conn->conf.wire_protocol != DRBD_PROTOCOL_A ||
-	       pd->conn->conf.on_congestion != DRBD_CONGESTION_PULL_AHEAD;
+	return drbd_resync_repl(pd) == DRBD_R_ESTABLISHED && !pd->resync.gone &&
+	       drbd_req_disk(pd->dev) == DRBD_D_UP_TO_DATE &&
+	       sp->old.disk == DRBD_D_UP_TO_DATE && !sp->old.resync_susp_user &&
+	       !(READ_ONCE(pd->dev->bm.verified) & drbd_recheck_slot_mask(pd));
 }
 
 /*
@@ -1061,6 +1050,17 @@ static bool drbd_recheck_next_request(struct drbd_peer_device *pd)
 }
 
 /*
+ * DRBD 9.3 reconnects on a P_DATA_REQUEST that arrives when it has gone Ahead.
+ * A recheck takes that risk, but a probe is not worth it. The peer does not
+ * tell its on-congestion policy, so assume it is ours.
+ */
+static bool drbd_peer_may_go_ahead(struct drbd_peer_device *pd)
+{
+	return pd->state.role == DRBD_ROLE_PRIMARY &&
+	       pd->conn->conf.on_congestion == DRBD_CONGESTION_PULL_AHEAD;
+}
+
+/*
  * An UpToDate disk must not become the target of a source whose disk has
  * failed. The source only sends that P_STATE after its local-io-error handler,
  * so have it serve a read first. Returns false if the resync has to wait.
@@ -1073,6 +1073,7 @@ bool drbd_probe_source(struct drbd_peer_device *pd)
 	scoped_guard(spinlock_irq, &pd->dev->res->st.lock) {
 		/* A source that has started first may withhold writes. */
 		if (rc->served || !drbd_recheck_allowed(pd) ||
+		    drbd_peer_may_go_ahead(pd) ||
 		    drbd_repl_is_source(pd->last_conn))
 			return true;
 		pd->resync.start_due = jiffies + HZ / 10;
