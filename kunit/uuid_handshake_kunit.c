@@ -606,6 +606,11 @@ static void handshake_invalidated_unused_test(struct kunit *test)
 	ids->invalidated = true;
 	drbd_uuid_handshake(h, &r);
 	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_REVERT_SELF);
+	/* Quorum does not protect data that the administrator has given up. */
+	h->sb.quorum = true;
+	h->sb.quorate = true;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_REVERT_SELF);
 }
 
 static void handshake_last_disk_test(struct kunit *test)

@@ -751,12 +751,13 @@ static bool own_data_in_use(const struct drbd_handshake *h)
 	return h->role == DRBD_ROLE_PRIMARY && h->own_disk == DRBD_D_UP_TO_DATE;
 }
 
-/* An Outdated disk cannot use the quorum that its neighbors give it. */
+/* An Outdated or invalidated disk cannot use the quorum that others give it. */
 static bool own_disk_quorate(const struct drbd_handshake *h)
 {
 	if (h->attach)
 		return h->own_disk != DRBD_D_NEGOTIATING;
-	return h->sb.quorum && h->sb.quorate && h->disk != DRBD_D_OUTDATED;
+	return h->sb.quorum && h->sb.quorate && h->disk != DRBD_D_OUTDATED &&
+	       !h->c.ids->invalidated;
 }
 
 static bool peer_disk_quorate(const struct drbd_handshake *h)
