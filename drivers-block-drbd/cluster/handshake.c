@@ -1162,8 +1162,8 @@ static bool drbd_reported_superseded(const struct drbd_peer_device *pd,
 }
 
 /*
- * The peer's disk state went @from one @to another. If a suspended Primary
- * waits for an Outdated or Consistent disk, only a handshake can raise that.
+ * The peer's disk state went @from one @to another. If a Primary needs an
+ * Outdated or Consistent disk, only a handshake can raise that.
  */
 static void
 drbd_reconnect_if_needed_for_resume(struct drbd_peer_device *pd,
@@ -1171,14 +1171,13 @@ drbd_reconnect_if_needed_for_resume(struct drbd_peer_device *pd,
 {
 	struct drbd_device *dev = pd->dev;
 
-	if (to == DRBD_D_CONSISTENT ?
-	    from > DRBD_D_NEGOTIATING || drbd_peer_repl(pd) == DRBD_R_OFF :
-	    from != DRBD_D_NEGOTIATING || to != DRBD_D_OUTDATED)
+	if ((to != DRBD_D_CONSISTENT && to != DRBD_D_OUTDATED) ||
+	    from > DRBD_D_NEGOTIATING || drbd_peer_repl(pd) == DRBD_R_OFF)
 		return;
 	guard(spinlock_irq)(&dev->res->st.lock);
 	if (dev->res->st.s.old.role == DRBD_ROLE_PRIMARY &&
-	    drbd_req_disk(dev) == DRBD_D_DISKLESS && drbd_req_suspended(dev) &&
-	    !drbd_io_state(dev)->accessible && pd->uuids_valid &&
+	    drbd_req_disk(dev) == DRBD_D_DISKLESS &&
+	    drbd_data_worth_a_reconnect(dev) && pd->uuids_valid &&
 	    drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.exposed)) {
 		drbd_info(pd, "attached a disk with the exposed UUID %016llX; reconnecting\n",
 			  dev->uuids.exposed);

@@ -175,6 +175,26 @@ static noinline_for_stack bool drbd_recovery_due(struct drbd_device *dev)
 }
 
 /*
+ * Is this volume without data, and may a connection be dropped to get it? Not
+ * if that could fail the requests of another volume, which still works.
+ */
+bool drbd_data_worth_a_reconnect(struct drbd_device *dev)
+{
+	struct drbd_device *other;
+	unsigned long volume;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	if (drbd_req_suspended(dev))
+		return !drbd_io_state(dev)->accessible;
+	xa_for_each(&dev->res->devices, volume, other) {
+		if (drbd_io_state(other)->accessible)
+			return false;
+	}
+	return true;
+}
+
+/*
  * Requesting a resync that neither side started
  *
  * A resync normally starts in the handshake, or when a node reports that it has
