@@ -1183,10 +1183,12 @@ static bool drbd_in_sync_credible(struct drbd_peer_device *from,
 		return true;
 	case DRBD_R_ESTABLISHED:
 		/*
-		 * Between UpToDate disks, a recheck decides. The sender may
-		 * have dropped its bits only because the UUIDs are equal.
+		 * Between UpToDate disks, a recheck decides, even if it is
+		 * paused now. The sender may have dropped its bits only because
+		 * the UUIDs are equal.
 		 */
-		return !drbd_recheck_allowed(pd);
+		return drbd_req_disk(pd->dev) != DRBD_D_UP_TO_DATE ||
+		       drbd_pd_state(pd)->old.disk != DRBD_D_UP_TO_DATE;
 	case DRBD_R_PAUSED_SYNC_T:
 		/*
 		 * Without the bits, our paused resync skips these blocks. So
