@@ -1023,6 +1023,23 @@ static void hold_for_lost_voter(const struct rule_ctx *at)
 }
 
 /*
+ * A second Primary starts no generation when it loses a node without a good
+ * disk. It would go on with a disk that lacks our writes, and a third node
+ * would merge its writes with ours. So suspend I/O until that disk is outdated,
+ * as in hold_for_lost_voter().
+ */
+static void hold_for_lost_primary(const struct rule_ctx *at)
+{
+	if (at->s->new.role == DRBD_ROLE_PRIMARY &&
+	    at->conn->old.peer_role == DRBD_ROLE_PRIMARY && at->pd->bitmap &&
+	    at->pd->old.repl != DRBD_R_OFF &&
+	    at->pd->new.disk == DRBD_D_UNKNOWN &&
+	    at->dev->new.disk != DRBD_D_UP_TO_DATE &&
+	    drbd_state_has_good_data(at->s, at->d, DRBD_NEW))
+		at->s->new.resume_held = true;
+}
+
+/*
  * Suspend I/O until data is accessible and members that are not directly
  * connected, and thus would miss writes, have been outdated.
  */
@@ -1116,6 +1133,7 @@ void drbd_state_sanitize_io(struct drbd_state_vector *s, unsigned int flags)
 	apply_rule_to_devs(s, flags, enforce_quorum);
 	apply_rule_to_peers(s, flags, end_forced_out);
 	apply_rule_to_peers(s, flags, hold_for_lost_voter);
+	apply_rule_to_peers(s, flags, hold_for_lost_primary);
 	suspend_without_data(s);
 	s->new.susp_quorum = s->suspend_on_no_quorum &&
 			     !drbd_state_all_quorate(s, DRBD_NEW);
