@@ -399,7 +399,12 @@ static bool drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 		/* The after-sb-0pri policies read the role from the UUID. */
 		drbd_uuid_set_primary(&dev->uuids, env.role);
 	}
-	/* The UUID is only kept if no absent node can have it. */
+	/*
+	 * No disconnected node has the current UUID now: either it is new, or
+	 * drbd_uuid_rotate() has kept it for that very reason. Record them, so
+	 * that quorum can ignore a lost diskless Primary among them; see
+	 * drbd_diskless_primary_lost().
+	 */
 	for (node = 0; node < DRBD_NODES; node++) {
 		if (env.peer[node].configured &&
 		    !drbd_uuid_connected(&env.peer[node]))
