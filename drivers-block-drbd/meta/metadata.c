@@ -359,6 +359,9 @@ void drbd_device_state_changed(struct drbd_device *dev)
 		dev->sources = 0;
 	if (s->dev[d].old.disk != DRBD_D_INCONSISTENT)
 		dev->uuids.invalidated = false;
+	/* Others may go on without us, or we may give up our generation. */
+	if (s->dev[d].old.disk != DRBD_D_UP_TO_DATE || !s->dev[d].old.quorum)
+		dev->outlived = 0;
 	for (c = 0; c < s->nconn; c++)
 		drbd_peer_device_state_changed(dev, d, c);
 }

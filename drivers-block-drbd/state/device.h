@@ -194,7 +194,7 @@ struct drbd_read_counters {
  *   our knowledge; quorum does not rely on them being Outdated, if they are
  *   configured peers [S]
  * @outlived: disconnected nodes that lack the generation in which this node has
- *   since used its disk as Primary [S]
+ *   since used its disk as Primary; reset unless UpToDate with quorum [S]
  * @settled: peers to which our UUIDs claim newer data, so that a comparison
  *   starts a resync although the current UUIDs are equal [S]
  * @kept_primary: peers whose bitmap UUID is to get DRBD_UUID_PRIMARY [S]
