@@ -27,7 +27,7 @@ static int drbd_req_unknown_reply(struct drbd_connection *conn,
 
 /*
  * With protocols A and B, @node can fail a write that has completed. If no disk
- * stores the next UUID, it looks as good as a peer that has the write.
+ * stores the next UUID, it looks as good as a disk that has the write.
  */
 static void drbd_note_late_failure(struct drbd_req *req, int node)
 {
@@ -37,6 +37,8 @@ static void drbd_note_late_failure(struct drbd_req *req, int node)
 		return;
 	if (req->r.net[node] & DRBD_REQ_NET_OK)
 		req->lacking |= drbd_node_mask(node);
+	if (req->r.state & DRBD_REQ_LOCAL_OK)
+		return;
 	drbd_request_for_each_peer(&req->r, other) {
 		if (other != node &&
 		    req->r.net[other] & (DRBD_REQ_NET_OK | DRBD_REQ_NET_LOST))
