@@ -464,6 +464,9 @@ static void diskless_peer_disk_test(struct kunit *test)
 			DRBD_D_UP_TO_DATE);
 	KUNIT_EXPECT_EQ(test, drbd_diskless_peer_disk(&f->ids, &f->env, 1, DRBD_D_INCONSISTENT),
 			DRBD_D_INCONSISTENT);
+	f->env.disk = DRBD_D_FAILED;
+	KUNIT_EXPECT_EQ(test, drbd_diskless_peer_disk(&f->ids, &f->env, 1, DRBD_D_OUTDATED),
+			DRBD_D_UP_TO_DATE);
 	/* A sync target keeps its reported disk state. */
 	f->view[1].flags = DRBD_UUID_FLAG_SYNC_TARGET;
 	KUNIT_EXPECT_EQ(test, drbd_diskless_peer_disk(&f->ids, &f->env, 1, DRBD_D_OUTDATED),

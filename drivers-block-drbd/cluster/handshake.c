@@ -1176,7 +1176,7 @@ drbd_reconnect_if_needed_for_resume(struct drbd_peer_device *pd,
 		return;
 	guard(spinlock_irq)(&dev->res->st.lock);
 	if (dev->res->st.s.old.role == DRBD_ROLE_PRIMARY &&
-	    drbd_req_disk(dev) == DRBD_D_DISKLESS &&
+	    drbd_req_disk(dev) < DRBD_D_NEGOTIATING &&
 	    drbd_data_worth_a_reconnect(dev) && pd->uuids_valid &&
 	    drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.exposed)) {
 		drbd_info(pd, "attached a disk with the exposed UUID %016llX; reconnecting\n",
@@ -1247,7 +1247,7 @@ static bool drbd_attached_disk_is_stale(struct drbd_peer_device *pd,
 
 	/* Has it attached a disk that lacks writes of this diskless Primary? */
 	stale = s->old.role == DRBD_ROLE_PRIMARY &&
-		s->dev[d].old.disk == DRBD_D_DISKLESS && sp->lags &&
+		s->dev[d].old.disk < DRBD_D_NEGOTIATING && sp->lags &&
 		sp->old.disk == DRBD_D_DISKLESS &&
 		sp->new.disk == DRBD_D_CONSISTENT;
 	stale |= rep->own == DRBD_D_DISKLESS &&
@@ -1323,7 +1323,7 @@ static void drbd_peer_state_applied(struct drbd_peer_device *pd,
 		drbd_send_current_state(pd);
 	if (disk < DRBD_D_UP_TO_DATE)
 		drbd_abort_weak_resyncs(pd->dev, 0);
-	else if (rep->own == DRBD_D_DISKLESS && rep->last_disk < disk &&
+	else if (rep->own < DRBD_D_NEGOTIATING && rep->last_disk < disk &&
 		 pd->uuids_valid)
 		drbd_uuids_reevaluate_state(pd, false);
 	/* A disk that still negotiates may become UpToDate by itself. */

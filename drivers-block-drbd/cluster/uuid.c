@@ -347,8 +347,9 @@ drbd_trust_peers_again(struct drbd_peer_device *pd, bool exposed)
 	u64 same = 0, stale = 0;
 
 	drbd_volume_uuid_env(dev, &env);
-	if (env.disk != DRBD_D_DISKLESS ||
-	    (env.role == DRBD_ROLE_PRIMARY && drbd_io_state(dev)->accessible))
+	if (env.role == DRBD_ROLE_PRIMARY ?
+	    env.disk >= DRBD_D_NEGOTIATING || drbd_io_state(dev)->accessible :
+	    env.disk != DRBD_D_DISKLESS)
 		return 0;
 	exposed = exposed || drbd_exposed_revert_any(pd, &env);
 	if (!exposed && env.role == DRBD_ROLE_PRIMARY)
@@ -1159,7 +1160,7 @@ bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 	 * A diskless Primary has only just adopted its first UUID. The peer has
 	 * to see that, or follow_diskless_primary() leaves its disk Consistent.
 	 */
-	if (env.role == DRBD_ROLE_PRIMARY && env.disk == DRBD_D_DISKLESS &&
+	if (env.role == DRBD_ROLE_PRIMARY && env.disk < DRBD_D_NEGOTIATING &&
 	    pd->told_valid && !pd->told.current_uuid && dev->uuids.exposed)
 		return true;
 	/*

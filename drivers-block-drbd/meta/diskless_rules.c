@@ -626,7 +626,7 @@ enum drbd_disk drbd_diskless_peer_disk(const struct drbd_uuids *ids,
 {
 	const struct drbd_peer_uuids *view = env->peer[peer].uuids;
 
-	if (env->role == DRBD_ROLE_PRIMARY && env->disk == DRBD_D_DISKLESS &&
+	if (env->role == DRBD_ROLE_PRIMARY && env->disk < DRBD_D_NEGOTIATING &&
 	    (disk == DRBD_D_OUTDATED || disk == DRBD_D_CONSISTENT) &&
 	    drbd_uuid_equal(view->current_uuid, ids->exposed) &&
 	    !(view->flags & DRBD_UUID_FLAG_SYNC_TARGET))

@@ -723,6 +723,7 @@ drbd_uuids_prepare_send(struct drbd_peer_device *pd, u64 flags,
 		out->node_mask = drbd_uuid_weak_nodes(&env, dev->res->node_id);
 		pd->told = (struct drbd_uuids_sent) {
 			.current_uuid = out->current_uuid,
+			.no_disk = true,
 		};
 	}
 	pd->told_valid = true;
@@ -792,6 +793,24 @@ int drbd_send_uuids(struct drbd_peer_device *pd, u64 flags)
 				&body, tail, n * sizeof(tail[0]));
 }
 
+/*
+ * A peer only goes by the exposed UUID of a Primary that connects as Diskless.
+ * So report that as soon as the disk is unusable: one that hangs can stay
+ * Failed or Detaching for good. Later P_STATEs must not take it back.
+ */
+static bool drbd_reports_diskless(struct drbd_peer_device *pd,
+				  const struct drbd_wire_state *state)
+{
+	if (state->role != DRBD_ROLE_PRIMARY ||
+	    state->disk >= DRBD_D_NEGOTIATING || drbd_conn_is_84(pd->conn))
+		return false;
+	if (state->conn >= DRBD_R_ESTABLISHED)
+		return pd->told_disk == DRBD_D_DISKLESS &&
+		       state->disk != DRBD_D_ATTACHING;
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	return pd->told.no_disk;
+}
+
 static int __drbd_send_state(struct drbd_peer_device *pd,
 			     struct drbd_wire_state state)
 {
@@ -823,6 +842,8 @@ static int __drbd_send_state(struct drbd_peer_device *pd,
 	}
 	if (pd->resync.state_withheld)
 		return 0;
+	if (drbd_reports_diskless(pd, &state))
+		state.disk = DRBD_D_DISKLESS;
 	/* This only fails if the disk is lost, so @state is out of date. */
 	if ((state.disk == DRBD_D_INCONSISTENT ||
 	     state.disk == DRBD_D_OUTDATED) && drbd_md_store_outdated(pd->dev))
