@@ -153,6 +153,16 @@ void drbd_volume_refresh_uuids(struct drbd_device *dev, unsigned int d)
 }
 
 /*
+ * Will the peer go by our exposed UUID in this handshake? Not if our disk was
+ * lost only after its UUIDs were sent. 8.4 is never sent the exposed UUID.
+ */
+static bool drbd_meets_us_diskless(struct drbd_peer_device *pd)
+{
+	return !drbd_conn_is_84(pd->conn) &&
+	       (!pd->told_valid || pd->told.no_disk);
+}
+
+/*
  * Predict the peer's disk state once Connected, after the UUID comparison. A
  * disk that becomes UpToDate by connecting reports that only later, but must
  * get writes from the start.
@@ -171,8 +181,12 @@ void drbd_predict_peer_disk(struct drbd_peer_device *pd)
 	drbd_volume_uuid_env(dev, &env);
 	if (env.peer[node].uuids) {
 		disk = max(pd->hs_disk, pd->hs.peer_disk);
-		pd->hs_disk = drbd_diskless_peer_disk(&dev->uuids, &env, node,
-						      disk);
+		/* Don't resume I/O on a disk that may stay Outdated. */
+		if (drbd_meets_us_diskless(pd) ||
+		    drbd_uuid_data_accessible(&env))
+			disk = drbd_diskless_peer_disk(&dev->uuids, &env, node,
+						       disk);
+		pd->hs_disk = disk;
 	}
 	spin_unlock_irq(&dev->res->st.lock);
 }
