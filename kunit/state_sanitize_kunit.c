@@ -592,12 +592,33 @@ static void lost_voter_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, holds_io(test, false, true));
 }
 
+/* Does a node in the state @setup hold its I/O when it loses the first peer? */
+static bool loss_holds_io(struct kunit *test, const char *setup)
+{
+	struct rows_world *w = rows_world(test, 2, 1, setup);
+
+	drbd_state_set_cstate(&w->s, 0, DRBD_C_TIMEOUT);
+	drbd_state_sanitize(&w->s, DRBD_CHG_HARD);
+	drbd_state_sanitize_io(&w->s, DRBD_CHG_HARD);
+	return w->s.new.resume_held && w->s.new.susp_nod;
+}
+
+static void lost_primary_test(struct kunit *test)
+{
+	KUNIT_EXPECT_TRUE(test, loss_holds_io(test, "role=Pri disk=Diskless c0.peer=Pri"));
+	KUNIT_EXPECT_FALSE(test, loss_holds_io(test, "role=Pri disk=Diskless"));
+	KUNIT_EXPECT_FALSE(test, loss_holds_io(test, "role=Pri c0.peer=Pri"));
+	KUNIT_EXPECT_FALSE(test, loss_holds_io(test, "disk=Diskless c0.peer=Pri"));
+	KUNIT_EXPECT_FALSE(test, loss_holds_io(test, "OFF1 role=Pri disk=Diskless c0.peer=Pri"));
+}
+
 static struct kunit_case sanitize_cases[] = {
 	KUNIT_CASE_PARAM(rule_test, rule_gen_params),
 	KUNIT_CASE_PARAM(select_test, select_gen_params),
 	KUNIT_CASE(want_replication_test),
 	KUNIT_CASE(keep_replication_test),
 	KUNIT_CASE(lost_voter_test),
+	KUNIT_CASE(lost_primary_test),
 	{}
 };
 
