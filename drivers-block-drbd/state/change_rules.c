@@ -1030,13 +1030,19 @@ static void hold_for_lost_voter(const struct rule_ctx *at)
  */
 static void hold_for_lost_primary(const struct rule_ctx *at)
 {
-	if (at->s->new.role == DRBD_ROLE_PRIMARY &&
-	    at->conn->old.peer_role == DRBD_ROLE_PRIMARY && at->pd->bitmap &&
-	    at->pd->old.repl != DRBD_R_OFF &&
-	    at->pd->new.disk == DRBD_D_UNKNOWN &&
-	    at->dev->new.disk != DRBD_D_UP_TO_DATE &&
-	    drbd_state_has_good_data(at->s, at->d, DRBD_NEW))
-		at->s->new.resume_held = true;
+	struct drbd_state_vector *s = at->s;
+
+	if (s->new.role != DRBD_ROLE_PRIMARY ||
+	    at->conn->old.peer_role != DRBD_ROLE_PRIMARY || !at->pd->bitmap ||
+	    at->pd->old.repl == DRBD_R_OFF ||
+	    at->pd->new.disk != DRBD_D_UNKNOWN ||
+	    at->dev->new.disk == DRBD_D_UP_TO_DATE ||
+	    !drbd_state_has_good_data(s, at->d, DRBD_NEW))
+		return;
+	s->new.resume_held = true;
+	if (!drbd_state_suspended(s, DRBD_OLD) &&
+	    drbd_state_all_quorate(s, DRBD_OLD))
+		s->new.held_idle = at->dev->idle;
 }
 
 /*
@@ -1062,6 +1068,8 @@ static void suspend_without_data(struct drbd_state_vector *s)
 	}
 	if (!without && gained && s->suspend_on_no_data && far_members(s))
 		s->new.resume_held = true;
+	if (!s->new.resume_held)
+		s->new.held_idle = false;
 	/* The resume-io command clears susp_nod, but resume_held overrides. */
 	s->new.susp_nod = s->new.resume_held ||
 			  (without && s->suspend_on_no_data &&
@@ -1070,14 +1078,15 @@ static void suspend_without_data(struct drbd_state_vector *s)
 
 /*
  * Is it certain that no disk has missed a write of this Primary? If it has
- * written at all, it takes an UpToDate disk to tell. A second Primary starts a
- * generation itself before it completes a write that a disk has missed.
+ * written at all, it takes an UpToDate disk to tell, or a hold during which no
+ * write was in flight. A second Primary starts a generation itself before it
+ * completes a write that a disk has missed.
  */
 static bool no_write_missed(const struct drbd_state_vector *s, unsigned int d)
 {
 	const struct drbd_state_pd *pd;
 
-	if (s->dev[d].unwritten)
+	if (s->dev[d].unwritten || (s->old.held_idle && s->dev[d].idle))
 		return true;
 	drbd_state_for_each_pd(s, d, pd) {
 		if (pd->oos_bits && !s->unwritten)

@@ -62,6 +62,7 @@ struct drbd_res_vals {
 	/* Auxiliary state, which drbd_state_changed() ignores: */
 	/* keep @susp_nod set until the "primary-resume" two-phase commit */
 	bool resume_held;
+	bool held_idle;		/* that hold began with no write in flight */
 	u64 members;		/* mask of nodes that may be online */
 };
 
