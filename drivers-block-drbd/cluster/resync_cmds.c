@@ -147,8 +147,12 @@ static enum drbd_repl drbd_resync_differing_repl(struct drbd_peer_device *pd)
 	if (s->old.role == DRBD_ROLE_PRIMARY &&
 	    !dev->res->cluster.had_two_primaries)
 		newer = 0;
+	/* Its minimum redundancy may refuse the resync until its demotion. */
+	if (primaries & peer && s->old.role != DRBD_ROLE_PRIMARY)
+		pd->resync.recheck.follows = true;
 	if (!primaries && !newer)
-		return DRBD_R_WF_BITMAP_S;
+		return pd->resync.recheck.follows ? DRBD_R_WF_BITMAP_T :
+						    DRBD_R_WF_BITMAP_S;
 	return (primaries ?: newer) & peer && s->old.role != DRBD_ROLE_PRIMARY ?
 	       DRBD_R_WF_BITMAP_T : DRBD_R_ESTABLISHED;
 }

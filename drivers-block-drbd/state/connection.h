@@ -286,6 +286,7 @@ struct drbd_recheck {
 	unsigned long began;	/* @due for the first request of this pass */
 	bool again;		/* a block was skipped: busy, or no memory */
 	bool differs;		/* a marked block was found to differ */
+	bool follows;		/* the peer was to be the source as Primary */
 	bool unsettled;		/* a read has failed or differed in this pass */
 	u8 repeats;		/* passes repeated because of @unsettled */
 	bool served;		/* the read of drbd_probe_source() succeeded */
