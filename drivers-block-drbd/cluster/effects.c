@@ -205,24 +205,26 @@ static bool drbd_voter_may_be_newer(const struct drbd_peer_device *pd,
  * its generation UpToDate. Is there one that has no successor here? One in
  * @outlived is of an older generation, unless it has followed a second Primary.
  */
-static bool drbd_diskless_primary_lost(const struct drbd_state_vector *s,
+static bool drbd_diskless_primary_lost(const struct drbd_resource *res,
 				       unsigned int d, u64 outlived)
 {
+	const struct drbd_state_vector *s = &res->st.s;
 	bool lost = false;
 	unsigned int c;
 
 	for (c = 0; c < s->nconn; c++) {
 		const struct drbd_state_conn *sc = &s->conn[c];
+		u64 node = drbd_node_mask(sc->node_id);
 
 		if (sc->new.peer_role == DRBD_ROLE_PRIMARY)
 			return false;
-		if (outlived & drbd_node_mask(sc->node_id) &&
-		    !sc->two_primaries)
+		if (outlived & node && !sc->two_primaries)
 			continue;
 		if (sc->new.cstate < DRBD_C_CONNECTED &&
 		    !drbd_state_pd(s, d, c)->bitmap)
 			lost |= sc->old.peer_role == DRBD_ROLE_PRIMARY ||
-				sc->old.was_primary;
+				sc->old.was_primary ||
+				res->cluster.unseen_primaries & node;
 	}
 	return lost && s->old.role != DRBD_ROLE_PRIMARY;
 }
@@ -251,7 +253,7 @@ static void drbd_state_compute_quorum(struct drbd_states *st, unsigned int d,
 		.redundancy_of = sd->old.redundancy_of,
 	};
 	bool doubt_all = dev &&
-			 drbd_diskless_primary_lost(&st->s, d, dev->outlived);
+			 drbd_diskless_primary_lost(res, d, dev->outlived);
 	unsigned int c, i;
 
 	for (i = 0; i < DRBD_NODES; i++) {

@@ -480,13 +480,18 @@ static void drbd_twopc_feed(struct drbd_connection *conn,
 	bool active = drbd_twopc_may_join(res, env, msg);
 	u64 initiator = drbd_node_mask(msg->initiator);
 	struct drbd_cluster *cl = &res->cluster;
+	bool withdrawn = msg->cmd == DRBD_TWOPC_ABORT &&
+			 !(msg->nodes_to_reach & initiator);
 
 	if (active && msg->cmd == DRBD_TWOPC_COMMIT &&
 	    msg->flags & DRBD_TWOPC_HAS_REACHABLE)
 		env->members |= msg->reachable_nodes & DRBD_TWOPC_REAL_NODES;
-	if (active && msg->cmd == DRBD_TWOPC_ABORT &&
-	    !(msg->nodes_to_reach & initiator))
+	if (active && withdrawn)
 		env->members &= ~cl->joining;
+	if (withdrawn && cl->tp.msg.initiator == msg->initiator &&
+	    cl->tp.msg.tid == msg->tid &&
+	    drbd_twopc_role_value(&cl->tp.msg) == DRBD_ROLE_PRIMARY)
+		cl->unseen_primaries &= ~initiator;
 	drbd_twopc_packet(&cl->tp, env, conn->node_id, msg, waited, &cl->acts);
 	if (!active && drbd_twopc_may_join(res, env, msg)) {
 		u64 both = initiator | drbd_node_mask(msg->target);

@@ -314,6 +314,10 @@ enum drbd_rv drbd_twopc_check_remote(struct drbd_resource *res,
 	if (rv < DRBD_SS_SUCCESS && !twopc_is_repeated_connect(res, msg) &&
 	    __ratelimit(&declined))
 		drbd_log_change_failed(&chg, rv, DRBD_NO_NODE);
+	/* The initiator may get promoted although no COMMIT reaches us. */
+	if (rv >= DRBD_SS_SUCCESS &&
+	    drbd_twopc_role_value(msg) == DRBD_ROLE_PRIMARY)
+		res->cluster.unseen_primaries |= drbd_node_mask(msg->initiator);
 	drbd_change_cancel(&chg);
 	return rv == DRBD_SS_NOTHING_TO_DO ? DRBD_SS_SUCCESS : rv;
 }
@@ -599,6 +603,28 @@ static void drbd_twopc_propose_disks(struct drbd_resource *res,
 		drbd_confirm_consistent_disks(res);
 }
 
+/*
+ * A commit tells the role of its initiator, and of each node that it has
+ * reached. If it does not name those, we would not see a far Primary demoted.
+ */
+static void drbd_twopc_update_unseen(struct drbd_resource *res, int initiator,
+				     u64 primaries)
+{
+	const struct drbd_state_vector *s = &res->st.s;
+	struct drbd_cluster *cl = &res->cluster;
+	u64 unseen = cl->unseen_primaries & ~drbd_node_mask(initiator);
+	unsigned int c;
+
+	if (cl->tp.end.flags & DRBD_TWOPC_HAS_REACHABLE)
+		unseen = (unseen & ~cl->tp.end.reachable_nodes) | primaries;
+	for (c = 0; c < s->nconn; c++) {
+		if (s->conn[c].new.cstate == DRBD_C_CONNECTED &&
+		    s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY)
+			unseen &= ~drbd_node_mask(s->conn[c].node_id);
+	}
+	cl->unseen_primaries = unseen;
+}
+
 static void drbd_twopc_propose(struct drbd_resource *res,
 			       const struct drbd_twopc_msg *msg,
 			       const struct drbd_twopc_apply *apply)
@@ -631,6 +657,7 @@ static void drbd_twopc_propose(struct drbd_resource *res,
 	if (drbd_twopc_is_connect(msg))
 		cl->known_lost = 0;
 	cl->last_primaries = apply->primary_nodes ?: cl->last_primaries;
+	drbd_twopc_update_unseen(res, msg->initiator, apply->primary_nodes);
 	if (hweight64(apply->primary_nodes) != 1)
 		cl->had_two_primaries = apply->primary_nodes;
 	/* A node that goes down is far until its last disconnect. */

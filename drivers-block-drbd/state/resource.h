@@ -71,6 +71,8 @@ struct drbd_cluster {
 	u64 last_primaries;
 	/* a commit has named two Primaries since one named none; likewise */
 	bool had_two_primaries;
+	/* nodes that may be Primary although no peer role says so; likewise */
+	u64 unseen_primaries;
 	/*
 	 * mask of nodes that were lost or fenced, if no commit has reached them
 	 * and no other node has come or gone since; under the state lock
