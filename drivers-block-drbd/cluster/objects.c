@@ -302,6 +302,8 @@ void drbd_connection_unregister(struct drbd_connection *conn)
 	/* It may have passed the exposed UUID on to the other peers. */
 	xa_for_each(&conn->peer_devices, volume, pd)
 		pd->dev->uuids.reported = 0;
+	/* The id may go to a node that has never been Primary. */
+	res->cluster.unseen_primaries &= ~drbd_node_mask(conn->node_id);
 	spin_unlock_irq(&res->st.lock);
 	down_write(&conn->transport_sem);
 	conn->unregistered = true;
