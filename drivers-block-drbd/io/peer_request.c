@@ -1094,6 +1094,7 @@ int drbd_got_out_of_sync(struct drbd_connection *conn,
 				0, w->sector, w->blksize);
 	}
 	pd->resync.lacks = true;
+	pd->dev->out_of_sync_serial = pd->dev->interval_serial;
 	drbd_oos_update_peer(pd->dev, conn->node_id, w->sector, w->blksize,
 			     true);
 	spin_unlock_irq(&conn->res->st.lock);

@@ -590,6 +590,9 @@ static u32 drbd_req_update_bitmap(struct drbd_req *req)
 	}
 	drbd_request_bitmap_plan(&req->r, drbd_req_disk(dev), slot_node,
 				 dev->bm.layout.slots, &plan);
+	/* The bits may stand for a newer write of another Primary by now. */
+	if (req->iv.st.serial <= dev->out_of_sync_serial)
+		plan.clear = 0;
 	if (!plan.set && !plan.clear)
 		return 0;
 	set = drbd_oos_update(dev, plan.set, plan.clear, req->sector,
@@ -1089,10 +1092,7 @@ static bool drbd_req_maybe_undone(struct drbd_req *req, int node)
 	return false;
 }
 
-/*
- * Apply @event to every request in the transfer log. Schedules
- * drbd_req_finish_work() itself.
- */
+/* Apply @event to the whole transfer log. Schedules drbd_req_finish_work(). */
 void drbd_req_walk(struct drbd_resource *res, enum drbd_request_event event,
 		   int node)
 {

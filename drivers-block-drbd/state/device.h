@@ -144,6 +144,8 @@ struct drbd_read_counters {
  *   own in Ahead mode [S]
  * @intervals: interval tree of in-flight I/O [S]
  * @interval_serial: serial number of the last interval inserted [S]
+ * @out_of_sync_serial: @interval_serial at the last P_OUT_OF_SYNC; local writes
+ *   up to it clear no bits [S]
  * @intervals_waiting: number of blocked @intervals [S]
  * @verify_waiting: how many of those are verify requests [S]
  * @actlog: activity log
@@ -299,6 +301,7 @@ struct drbd_device {
 	struct rb_root ahead_writes;
 	struct rb_root_cached intervals;
 	u64 interval_serial;
+	u64 out_of_sync_serial;
 	unsigned int intervals_waiting;
 	unsigned int verify_waiting;
 	struct drbd_actlog actlog;
