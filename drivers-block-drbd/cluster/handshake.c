@@ -1165,9 +1165,8 @@ static bool drbd_reported_superseded(const struct drbd_peer_device *pd,
  * The peer's disk state went @from one @to another. If a Primary needs an
  * Outdated or Consistent disk, only a handshake can raise that.
  */
-static void
-drbd_reconnect_if_needed_for_resume(struct drbd_peer_device *pd,
-				    enum drbd_disk from, enum drbd_disk to)
+static void drbd_reconnect_to_raise_disk(struct drbd_peer_device *pd,
+					 enum drbd_disk from, enum drbd_disk to)
 {
 	struct drbd_device *dev = pd->dev;
 
@@ -1328,7 +1327,7 @@ static void drbd_peer_state_applied(struct drbd_peer_device *pd,
 		drbd_uuids_reevaluate_state(pd, false);
 	/* A disk that still negotiates may become UpToDate by itself. */
 	if (state->disk != DRBD_D_NEGOTIATING)
-		drbd_reconnect_if_needed_for_resume(pd, rep->last_disk, disk);
+		drbd_reconnect_to_raise_disk(pd, rep->last_disk, disk);
 	drbd_md_sync(pd->dev);
 	if (rep->before == DRBD_R_BEHIND && drbd_repl_is_source(state->conn)) {
 		spin_lock_irq(&st->lock);
