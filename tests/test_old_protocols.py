@@ -94,6 +94,7 @@ def test_old_protocol_resyncs_under_load(cluster, version):
         for node in {0, 1, 2} - {other}:
             lab.cut(node, other)
         Fio(resource.device, MIB, offset=other * 4 * MIB, seed=other).write(lab[0])
+        wait_view(resource, lab[other], lambda seen: seen[2]["node0"][0] != "Connected", "has not noticed the cut")
         # A Secondary is no source for data near ongoing writes; see "Peers that run DRBD 9.0 or 9.1" in guarantees.rst.
         lab.heal(0, other)
         wait_view(resource, lab[other], lambda seen: seen[2]["node0"][2][0] in ("SyncTarget", "Established"), "not back")
