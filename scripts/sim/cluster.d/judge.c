@@ -106,6 +106,14 @@ static bool has(const struct node *n, const struct io *w)
 	return !no_disk(n, w->vol) && first_missing(n, w, false) == NONE;
 }
 
+static bool has_zeroes(const struct node *n, const struct io *w)
+{
+	for (u64 sector = w->sector; sector < w->sector + w->count; sector++)
+		if (disk_stamp(n->vol[w->vol].data, sector, false) == STAMP_ZERO)
+			return true;
+	return false;
+}
+
 static void expect_on(const struct node *n, const struct io *w, bool stable, const char *class, const char *when)
 {
 	s64 sector = first_missing(n, w, stable);
@@ -749,10 +757,10 @@ void judge_discard(u32 winners)
 		w->seen = NULL;
 		for_each_id(id, winners) {
 			const struct node *n = world.node[id];
-			/* Zeroes carry no stamp: a disk that they were never sent to may have them by chance. */
-			bool by_chance = w->kind == IO_ZERO && w->life->node != n && !(w->expected & ID(n));
+			bool sent = w->life->node == n || w->expected & ID(n);
 
-			if (!no_disk(n, w->vol) && (by_chance || !has(n, w)))
+			/* Zeroes carry no stamp: an unwritten sector passes for @w, or for a later discard of it. */
+			if (!no_disk(n, w->vol) && (!has(n, w) || (!sent && (w->kind == IO_ZERO || has_zeroes(n, w)))))
 				w->excuse = "a split brain was resolved";
 		}
 	}
