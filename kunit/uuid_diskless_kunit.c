@@ -157,7 +157,10 @@ static void diskless_rotate_disk_lost_test(struct kunit *test)
 	f->view[1].bitmap[0] = T;
 	f->view[2].current_uuid = P(U);
 	KUNIT_EXPECT_TRUE(test, needs_uuid(f, false));
+	/* An error that was passed on counts until the peer's UUIDs show it. */
 	f->env.peer[2].disk = DRBD_D_INCONSISTENT;
+	KUNIT_EXPECT_TRUE(test, needs_uuid(f, false));
+	f->view[2].flags |= DRBD_UUID_FLAG_INCONSISTENT;
 	KUNIT_EXPECT_FALSE(test, needs_uuid(f, false));
 	f->env.peer[2].disk = DRBD_D_FAILED;
 	f->view[2].current_uuid = A;

@@ -574,8 +574,7 @@ static void handshake_fenced_unused_test(struct kunit *test)
 	/* Without a crash, the disk may yet recover with that UUID. */
 	drbd_uuid_handshake(h, &r);
 	KUNIT_EXPECT_EQ(test, r.repl, WFS);
-	h->c.flags |= DRBD_UUID_FLAG_CRASHED_PRIMARY;
-	h->c.comm.flags = h->c.flags;
+	h->crashed = true;
 	drbd_uuid_handshake(h, &r);
 	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_REVERT_SELF);
 	/* Nor does the vote of a third node keep it from going back. */

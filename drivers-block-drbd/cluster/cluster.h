@@ -178,6 +178,7 @@ void drbd_fence_resume_io(struct drbd_connection *conn, bool anyway);
 void drbd_req_release_peer(struct drbd_connection *conn);
 
 enum drbd_rv drbd_demote_local(struct drbd_resource *res, bool force);
+void drbd_demote_before_first_volume(struct drbd_resource *res);
 void drbd_fail_suspended_readers(struct drbd_resource *res);
 enum drbd_rv drbd_set_role(struct drbd_resource *res, bool primary, bool force,
 			   struct drbd_cmd *cmd);

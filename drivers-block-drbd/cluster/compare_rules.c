@@ -561,7 +561,8 @@ void drbd_uuid_compare_fix(struct drbd_uuids *ids, struct drbd_peer_uuids *view,
 		ids->history[DRBD_HISTORY_UUIDS - 1] = 0;
 		break;
 	case DRBD_FIX_REVERT_SELF:
-		uuid_revert(ids, view, ids->slots[peer].confirmed);
+		uuid_revert(ids, view,
+			    drbd_uuid_last_confirmed(&ids->slots[peer]));
 		break;
 	}
 }

@@ -125,7 +125,8 @@ static bool drbd_may_be_sync_target(struct drbd_peer_device *pd,
  * A node that was resynced to an unused generation cannot go back from it. So a
  * crashed Primary sets @h->defer_resync for a while, until it has met the peers
  * that have yet to confirm its UUID. Once it has a sync target with that UUID,
- * it sets @h->uuid_pinned, as going back would make that disk the newest.
+ * it sets @h->uuid_pinned, as going back would make that disk the newest. An
+ * Inconsistent disk defers too, as its targets would stay paused.
  *
  * A peer that is able to go back does so in its first handshake with us.
  * @h->revert_overdue ends the retries with one that is not.
@@ -133,6 +134,7 @@ static bool drbd_may_be_sync_target(struct drbd_peer_device *pd,
 void drbd_collect_revert_limits(struct drbd_peer_device *pd,
 				struct drbd_handshake *h)
 {
+	const struct drbd_state_dev *sd = drbd_req_state(pd->dev);
 	unsigned long waited = 0;
 	int node;
 
@@ -140,9 +142,12 @@ void drbd_collect_revert_limits(struct drbd_peer_device *pd,
 	if (pd->notified & DRBD_HS_MAYBE_UNUSED)
 		waited = jiffies - pd->unused_since;
 	h->revert_overdue = waited >= REVERT_TIMEOUT;
+	h->peer_included = pd->dev->included & drbd_node_mask(h->c.peer);
+	/* With protocols A and B, an Outdated disk does not send that flag. */
+	h->crashed = h->c.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY ||
+		     (sd && sd->old.crashed_primary);
 	if (h->role == DRBD_ROLE_PRIMARY ||
-	    !(h->c.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY ||
-	      h->c.ids->invalidated))
+	    !(h->crashed || (h->disk == DRBD_D_INCONSISTENT && !h->is_target)))
 		return;
 	for (node = 0; node < DRBD_NODES; node++) {
 		const struct drbd_uuid_slot *slot = &h->c.ids->slots[node];

@@ -60,6 +60,23 @@ bool drbd_peer_lags_exposed(struct drbd_peer_device *pd)
 }
 
 /*
+ * Is the peer another Primary, or connected to one, in a generation other than
+ * ours? Its UUIDs need not show that as a successor: it may have no disk, or be
+ * waiting for a resync.
+ */
+static bool drbd_peer_has_other_primary(struct drbd_peer_device *pd)
+{
+	const struct drbd_peer_uuids *view = &pd->uuids;
+	const struct drbd_uuids *ids = &pd->dev->uuids;
+
+	if (drbd_uuid_unset(ids->exposed) ||
+	    drbd_uuid_equal(view->current_uuid, ids->exposed))
+		return false;
+	return pd->state.role == DRBD_ROLE_PRIMARY ||
+	       (view->bitmap_mask && !(view->flags & DRBD_UUID_FLAG_STABLE));
+}
+
+/*
  * This Primary has no good disk, and lacks data or quorum. Does @pd have the
  * data of a successor? It must then give us neither, whatever its disk state,
  * so the two stay apart until our demotion. @repl is the replication state
@@ -84,6 +101,12 @@ bool drbd_primary_replaced(struct drbd_peer_device *pd, enum drbd_repl repl)
 	if (st->s.dev[d].old.have_quorum &&
 	    drbd_state_has_good_data(&st->s, d, DRBD_OLD))
 		return false;
+	/* After the connect, that node would pass for a second Primary. */
+	if (drbd_two_primaries_allowed(dev->res) &&
+	    drbd_pd_repl(pd) == DRBD_R_OFF &&
+	    !drbd_state_has_good_data(&st->s, d, DRBD_OLD) &&
+	    drbd_peer_has_other_primary(pd))
+		return true;
 	/* A diskless peer lists no bitmap UUIDs. */
 	return pd->uuids.bitmap_mask &&
 	       drbd_diskless_peer_ahead(&dev->uuids, &pd->uuids, &dev->exposed);

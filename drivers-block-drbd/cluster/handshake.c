@@ -35,6 +35,7 @@ static void drbd_handshake_reset_volume(struct drbd_peer_device *pd)
 	pd->told_valid = false;
 	atomic64_set(&pd->up_to_date_until, 0);
 	pd->target_until = 0;
+	pd->attach_uuid = 0;
 	pd->acked_uuid = 0;
 	pd->disk_failing = false;
 	pd->sizes_valid = false;
@@ -752,6 +753,7 @@ void drbd_handshake_validate_state(struct drbd_connection *conn)
 
 	drbd_change_begin(&chg, &conn->res->st, DRBD_CHG_PREPARE);
 	primary = conn->res->st.s.old.role == DRBD_ROLE_PRIMARY;
+	conn->hs.retry |= conn->hs.overtaken;
 	drbd_connect_propose(conn, true);
 	rv = drbd_change_check(&chg);
 	drbd_change_cancel(&chg);

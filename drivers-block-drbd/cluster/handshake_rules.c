@@ -720,8 +720,7 @@ static bool revert_allowed(const struct drbd_handshake *h, bool guarded)
 /* Others may have taken over: we were fenced, or the peer stayed up. */
 static bool may_have_failed_over(const struct drbd_handshake *h)
 {
-	if (h->role != DRBD_ROLE_SECONDARY ||
-	    !(h->c.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY))
+	if (h->role != DRBD_ROLE_SECONDARY || !h->crashed)
 		return false;
 	if (h->disk == DRBD_D_OUTDATED)
 		return h->peer_disk >= DRBD_D_OUTDATED;
@@ -731,13 +730,49 @@ static bool may_have_failed_over(const struct drbd_handshake *h)
 	       h->c.view->flags & DRBD_UUID_FLAG_RECONNECT;
 }
 
+/*
+ * An Inconsistent disk with an unused UUID would make the good disks its paused
+ * targets for ever. It yields to them, unless this node may have voted for
+ * writes in a later generation: they would make up a quorum without those.
+ * Such writes take a third disk.
+ */
+static bool inconsistent_disk_yields(const struct drbd_handshake *h)
+{
+	const struct drbd_uuids *ids = h->c.ids;
+	int n;
+
+	if (ids->invalidated)
+		return true;
+	if (h->disk != DRBD_D_INCONSISTENT || h->is_target || h->has_data)
+		return false;
+	if (!h->sb.quorum || h->peer_included)
+		return true;
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (n != ids->self && n != h->c.peer &&
+		    ids->slots[n].flags & DRBD_MDF_HAVE_BITMAP)
+			return false;
+	}
+	return true;
+}
+
+/* Was the peer to adopt our current UUID, rather than left behind? */
+static bool peer_was_to_follow(const struct drbd_handshake *h)
+{
+	const struct drbd_uuid_slot *slot = &h->c.ids->slots[h->c.peer];
+
+	/* The start of a resync fills the slots of all absent peers. */
+	return !slot->uuid ||
+	       (slot->fallback && inconsistent_disk_yields(h) &&
+		drbd_uuid_equal(slot->uuid, h->c.ids->current_uuid));
+}
+
 static bool peer_data_in_use(const struct drbd_handshake *h)
 {
+	if (h->peer_disk >= DRBD_D_OUTDATED && inconsistent_disk_yields(h))
+		return true;
 	/* Only a good disk counts: others take writes without their UUID. */
 	if (h->peer_disk <= DRBD_D_OUTDATED)
 		return false;
-	if (h->c.ids->invalidated)
-		return true;
 	if (h->attach && h->disk > DRBD_D_INCONSISTENT)
 		return true;
 	return h->peer_role == DRBD_ROLE_PRIMARY ||
@@ -751,13 +786,13 @@ static bool own_data_in_use(const struct drbd_handshake *h)
 	return h->role == DRBD_ROLE_PRIMARY && h->own_disk == DRBD_D_UP_TO_DATE;
 }
 
-/* An Outdated or invalidated disk cannot use the quorum that others give it. */
+/* An Outdated or yielding disk cannot use the quorum that others give it. */
 static bool own_disk_quorate(const struct drbd_handshake *h)
 {
 	if (h->attach)
 		return h->own_disk != DRBD_D_NEGOTIATING;
 	return h->sb.quorum && h->sb.quorate && h->disk != DRBD_D_OUTDATED &&
-	       !h->c.ids->invalidated;
+	       !inconsistent_disk_yields(h);
 }
 
 static bool peer_disk_quorate(const struct drbd_handshake *h)
@@ -803,7 +838,7 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 				     struct drbd_handshake_result *r)
 {
 	const struct drbd_uuid_compare_input *c = &h->c;
-	const struct drbd_uuid_slot *own = &c->ids->slots[c->peer];
+	u64 confirmed = drbd_uuid_last_confirmed(&c->ids->slots[c->peer]);
 	bool split = is_split_brain(r->d.strategy);
 	bool source = drbd_strategy_is_source(r->d.strategy);
 	bool superseded = peer_data_in_use(h) || may_have_failed_over(h);
@@ -821,6 +856,14 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 	bool wait = h->revert_overdue ? contested && !tied :
 					contested || peer_may_revert;
 
+	/* A sync target does not show its own UUID. Wait for its resync. */
+	if (source && c->connecting && !h->dry_run && confirmed &&
+	    c->view->flags & DRBD_UUID_FLAG_SYNC_TARGET &&
+	    h->role == DRBD_ROLE_SECONDARY && inconsistent_disk_yields(h) &&
+	    peer_was_to_follow(h)) {
+		r->notices |= DRBD_HS_MAYBE_UNUSED;
+		r->d.strategy = DRBD_RETRY_CONNECT;
+	}
 	if (!revert_allowed(h, guarded))
 		return;
 	if (attach_needs_reconnect(h, r->d.strategy)) {
@@ -828,10 +871,10 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 		r->d.strategy = DRBD_RETRY_CONNECT;
 		return;
 	}
-	if ((split || (source && superseded)) && !quorate && !own->uuid) {
+	if ((split || (source && superseded)) && !quorate &&
+	    peer_was_to_follow(h)) {
 		/* Ours is unused if the peer has yet to confirm it. */
-		if (own->confirmed &&
-		    drbd_peer_has_uuid(c->view, own->confirmed))
+		if (confirmed && drbd_peer_has_uuid(c->view, confirmed))
 			r->d.fix = DRBD_FIX_REVERT_SELF;
 		else if (split && contested && c->connecting &&
 			 !h->revert_overdue)

@@ -54,6 +54,8 @@ struct drbd_handshake {
 	bool left_behind;		/* the same for our disk */
 	bool defer_resync;		/* our generation may be unused */
 	bool uuid_pinned;		/* an Inconsistent third disk has it */
+	bool crashed;			/* this node has crashed as Primary */
+	bool peer_included;		/* see &drbd_device.included */
 	bool revert_overdue;		/* the peer has failed to revert */
 	enum drbd_demotion demotion;
 	int other_source;		/* third node we resync from, if any */

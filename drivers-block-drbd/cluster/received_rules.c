@@ -619,6 +619,14 @@ static bool peer_adopted_uuid(const struct drbd_uuids *ids,
 	if (peer->disk < DRBD_D_INCONSISTENT ||
 	    drbd_uuid_equal(last, ids->current_uuid))
 		return false;
+	/*
+	 * Its disk has failed while it stored @uuid, which an earlier packet
+	 * has already shown. It has not left us behind, so we lack nothing.
+	 */
+	if (is_weak && peer->disk == DRBD_D_UP_TO_DATE &&
+	    !peer->uuids->bitmap[ids->self] &&
+	    drbd_peer_has_uuid(peer->uuids, ids->current_uuid))
+		return false;
 	return drbd_uuid_equal(last, uuid) || !is_weak;
 }
 

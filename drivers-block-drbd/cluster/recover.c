@@ -26,6 +26,29 @@
  * tracking its peers' disks, ever since its own was at least Consistent.
  */
 
+/* Does generation @uuid have the same completed writes as our last good one? */
+static bool drbd_uuid_is_last_good(struct drbd_device *dev, u64 uuid)
+{
+	return drbd_uuid_equal(uuid, dev->last_good) ||
+	       (dev->unused_next && drbd_uuid_equal(uuid, dev->unused_next));
+}
+
+/*
+ * A peer has a later UUID that was meant for this disk too, but never arrived.
+ * Writes in that generation would have had to wait for us, so it is unused.
+ * An Outdated disk may resync us to it all the same.
+ */
+static void drbd_note_unused_next(struct drbd_device *dev, int node)
+{
+	struct drbd_peer_device *pd = drbd_device_peer(dev, node);
+
+	if (!dev->unused_next && pd && pd->uuids_valid &&
+	    pd->uuids.bitmap_mask && !pd->uuids.bitmap[dev->res->node_id] &&
+	    drbd_uuid_is_behind(&dev->uuids, pd->uuids.current_uuid) &&
+	    drbd_peer_has_uuid(&pd->uuids, dev->last_good))
+		dev->unused_next = pd->uuids.current_uuid;
+}
+
 /*
  * Does the peer show that newer data exists, or may have existed? It does if we
  * are its sync target, if its metadata was recreated since our disk was good,
@@ -42,7 +65,7 @@ static bool drbd_peer_may_be_newer(struct drbd_device *dev, int node,
 	if (!pd || !pd->uuids_valid)
 		return true;
 	if (sp->disk < DRBD_D_UP_TO_DATE &&
-	    drbd_uuid_equal(pd->uuids.current_uuid, dev->last_good))
+	    drbd_uuid_is_last_good(dev, pd->uuids.current_uuid))
 		return false;
 	return drbd_repl_disk_limits(sp->repl)->disk_max < DRBD_D_UP_TO_DATE ||
 	       (drbd_uuid_unset(pd->uuids.current_uuid) &&
@@ -68,8 +91,10 @@ static void drbd_update_rivals(struct drbd_device *dev, unsigned int d)
 	int node;
 
 	dev->last_good = good ? 0 : dev->last_good ?: dev->uuids.current_uuid;
-	if (good)
+	if (good) {
 		dev->rivals = drbd_node_mask(st->s.node_id);
+		dev->unused_next = 0;
+	}
 	for (node = 0; dev->rivals && node < DRBD_NODES; node++) {
 		const struct drbd_state_pd *sp =
 			drbd_states_pd(st, node, dev->volume);
@@ -83,11 +108,46 @@ static void drbd_update_rivals(struct drbd_device *dev, unsigned int d)
 			dev->blank &= ~drbd_node_mask(node);
 		else if (good)
 			dev->blank |= drbd_node_mask(node);
+		if (!good)
+			drbd_note_unused_next(dev, node);
 		if (!good && sp && drbd_peer_may_be_newer(dev, node, &sp->old))
 			dev->rivals = 0;
 		if (!sp || sp->old.repl == DRBD_R_OFF ||
 		    sp->old.disk != DRBD_D_OUTDATED)
 			dev->raised &= ~drbd_node_mask(node);
+	}
+}
+
+/*
+ * A Primary sends each new UUID to all its peers, even to those that do not
+ * adopt it. Only one with a good disk sends bitmap UUIDs along with it.
+ */
+static void drbd_update_included(struct drbd_device *dev)
+{
+	const struct drbd_uuids *ids = &dev->uuids;
+	enum drbd_disk disk = drbd_req_disk(dev);
+	int node, n;
+
+	if (disk >= DRBD_D_CONSISTENT) {
+		dev->included = ~0ULL;
+		return;
+	}
+	if (disk < DRBD_D_INCONSISTENT ||
+	    !drbd_uuid_equal(ids->current_uuid, dev->last_good) ||
+	    (dev->res->st.s.old.role == DRBD_ROLE_PRIMARY &&
+	     drbd_uuid_is_behind(ids, ids->exposed)))
+		dev->included = 0;
+	for (node = 0; dev->included && node < DRBD_NODES; node++) {
+		struct drbd_peer_device *pd = drbd_device_peer(dev, node);
+
+		if (!pd || !drbd_uuid_is_behind(ids, pd->uuids.current_uuid))
+			continue;
+		if (pd->state.disk != DRBD_D_UP_TO_DATE || pd->disk_failing)
+			dev->included = 0;
+		for (n = 0; n < DRBD_NODES; n++) {
+			if (pd->uuids.bitmap[n])
+				dev->included &= ~drbd_node_mask(n);
+		}
 	}
 }
 
@@ -144,7 +204,7 @@ bool drbd_disk_is_newest(struct drbd_device *dev)
 
 	if (!dev->rivals || dev->outdated ||
 	    drbd_req_disk(dev) != DRBD_D_OUTDATED ||
-	    !drbd_uuid_equal(ids->current_uuid, dev->last_good) ||
+	    !drbd_uuid_is_last_good(dev, ids->current_uuid) ||
 	    (st->s.old.role == DRBD_ROLE_PRIMARY &&
 	     !drbd_uuid_equal(ids->current_uuid, ids->exposed)))
 		return false;
@@ -158,6 +218,7 @@ bool drbd_disk_is_newest(struct drbd_device *dev)
 		    sp->old.repl == DRBD_R_WF_BITMAP_T ||
 		    sp->old.disk < DRBD_D_INCONSISTENT ||
 		    sp->old.disk > DRBD_D_OUTDATED ||
+		    drbd_uuid_is_behind(ids, sp->current_uuid) ||
 		    drbd_peer_may_be_newer(dev, node, &sp->old))
 			return false;
 	}
@@ -313,6 +374,7 @@ void drbd_resync_request_schedule(struct drbd_device *dev)
 	if (d < 0 || xa_load(&dev->res->devices, dev->volume) != dev)
 		return;
 	drbd_update_rivals(dev, d);
+	drbd_update_included(dev);
 	if (st->s.dev[d].old.disk != DRBD_D_INCONSISTENT)
 		dev->unfinished = 0;
 	if (st->s.dev[d].old.disk == DRBD_D_UP_TO_DATE) {

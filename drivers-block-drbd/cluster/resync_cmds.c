@@ -121,6 +121,7 @@ static enum drbd_repl drbd_resync_differing_repl(struct drbd_peer_device *pd)
 	u64 peer = drbd_node_mask(pd->conn->node_id);
 	u64 uuid = dev->uuids.current_uuid;
 	u64 primaries = 0, newer = 0;
+	bool outranked = false;
 	unsigned int c;
 
 	if (!pd->resync.recheck.differs || !drbd_recheck_allowed(pd))
@@ -138,8 +139,15 @@ static enum drbd_repl drbd_resync_differing_repl(struct drbd_peer_device *pd)
 		if (primaries & drbd_node_mask(node) &&
 		    node < pd->conn->node_id && !pd->resync.lacks &&
 		    other && drbd_recheck_allowed(other))
-			return DRBD_R_ESTABLISHED;
+			outranked = true;
 	}
+	/* Our disk stands in for that of the Primary if they agree. */
+	if (pd->resync.recheck.peer_deviates &&
+	    primaries == pd->resync.recheck.referee &&
+	    drbd_uuid_equal(pd->uuids.current_uuid, uuid))
+		return DRBD_R_WF_BITMAP_S;
+	if (outranked)
+		return DRBD_R_ESTABLISHED;
 	if (!drbd_uuid_equal(pd->uuids.current_uuid, uuid) &&
 	    !(primaries & peer && drbd_peer_has_uuid(&pd->uuids, uuid)))
 		return DRBD_R_ESTABLISHED;
@@ -209,6 +217,42 @@ void drbd_resync_differing_peers(struct drbd_device *dev)
 	}
 }
 
+/*
+ * Begin a local state change that a running handshake must not miss: it decides
+ * by the disk states that were sent, and could make an invalid disk the source.
+ * Have it repeated, or wait for its end if it is too late for that. Returns
+ * false, without a state change, if interrupted.
+ */
+static bool drbd_invalidate_begin(struct drbd_device *dev,
+				  struct drbd_change *chg, unsigned int flags)
+{
+	struct drbd_resource *res = dev->res;
+	struct drbd_connection *conn;
+	unsigned long node;
+	bool decided;
+
+	do {
+		decided = false;
+		drbd_change_begin(chg, &res->st, flags);
+		xa_for_each(&res->connections, node, conn) {
+			const struct drbd_state_pd *sp =
+				drbd_states_pd(&res->st, node, dev->volume);
+
+			if (!sp || !sp->handshake_running)
+				continue;
+			if (READ_ONCE(conn->hs.complete))
+				decided = true;
+			else
+				conn->hs.overtaken = true;
+		}
+		if (!decided)
+			return true;
+		drbd_change_cancel(chg);
+	} while (!wait_event_interruptible(res->st.wait,
+					   !drbd_uuids_frozen(dev)));
+	return false;
+}
+
 /* Invalidate the local disk while no peer is connected. */
 static int drbd_invalidate_disconnected(struct drbd_cmd *cmd,
 					struct drbd_device *dev)
@@ -219,7 +263,8 @@ static int drbd_invalidate_disconnected(struct drbd_cmd *cmd,
 	unsigned int c;
 	int d;
 
-	drbd_change_begin(&chg, st, 0);
+	if (!drbd_invalidate_begin(dev, &chg, 0))
+		return DRBD_ERR_INTR;
 	chg.cause = "invalidate";
 	chg.verbose = true;
 	d = drbd_states_dev(st, dev->volume);
@@ -234,13 +279,15 @@ static int drbd_invalidate_disconnected(struct drbd_cmd *cmd,
 	if (d >= 0) {
 		st->s.dev[d].new.disk = DRBD_D_INCONSISTENT;
 		/*
-		 * An Inconsistent disk may have missed later UUIDs already. A
+		 * An Inconsistent disk may have missed later UUIDs already, and
+		 * so may an Outdated one that did not create the last. A
 		 * Primary keeps its disk, as the change is refused.
 		 */
 		if (st->s.dev[d].old.disk > DRBD_D_INCONSISTENT &&
 		    st->s.old.role != DRBD_ROLE_PRIMARY)
 			dev->uuids.invalidated =
-				st->s.dev[d].old.crashed_primary;
+				st->s.dev[d].old.crashed_primary ||
+				st->s.dev[d].old.disk > DRBD_D_OUTDATED;
 		/* With protocol A or B, the flag would make us the source. */
 		st->s.dev[d].new.crashed_primary = false;
 	}
@@ -320,8 +367,12 @@ int drbd_invalidate(struct drbd_cmd *cmd,
 						   parms->reset_bitmap);
 	/* It is an error if an explicitly named source is not connected. */
 	if (rv == DRBD_SS_NEED_CONNECTION && parms->reset_bitmap &&
-	    parms->sync_from == DRBD_UNSET)
+	    parms->sync_from == DRBD_UNSET) {
 		rv = drbd_invalidate_disconnected(cmd, dev);
+		/* A peer has connected meanwhile. */
+		if (rv == DRBD_SS_NEED_CONNECTION)
+			rv = drbd_invalidate_from_any_peer(cmd, dev, true);
+	}
 	drbd_put_ldev(dev);
 	return rv;
 }
@@ -335,7 +386,8 @@ static int drbd_invalidate_disconnected_peer(struct drbd_cmd *cmd,
 	struct drbd_change chg;
 	enum drbd_rv rv;
 
-	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	if (!drbd_invalidate_begin(pd->dev, &chg, DRBD_CHG_LOCAL_ONLY))
+		return DRBD_ERR_INTR;
 	chg.cause = "invalidate-remote";
 	chg.verbose = true;
 	sp = drbd_pd_state(pd);
@@ -380,6 +432,8 @@ int drbd_invalidate_peer(struct drbd_cmd *cmd, bool reset_bitmap)
 			rv = drbd_invalidate_disconnected_peer(cmd, pd);
 			mutex_unlock(&pd->dev->res->open);
 		}
+		if (rv == DRBD_SS_NEED_CONNECTION)
+			rv = drbd_invalidate_start_resync(cmd, pd, false, true);
 	}
 	drbd_put_ldev(pd->dev);
 	return rv;

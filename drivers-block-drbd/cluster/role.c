@@ -252,6 +252,32 @@ enum drbd_rv drbd_demote_local(struct drbd_resource *res, bool force)
 	return rv;
 }
 
+/*
+ * A promotion without volumes checks neither data, quorum nor fencing, as when
+ * it races with "drbdadm up". Unless peers have agreed to it, it must not give
+ * access to a volume: another node may be Primary.
+ */
+void drbd_demote_before_first_volume(struct drbd_resource *res)
+{
+	struct drbd_state_vector *s = &res->st.s;
+	struct drbd_change chg;
+	bool keep;
+	unsigned int c;
+
+	drbd_change_begin(&chg, &res->st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "new-minor";
+	keep = s->ndev || s->old.role != DRBD_ROLE_PRIMARY;
+	for (c = 0; c < s->nconn; c++)
+		keep |= s->conn[c].old.cstate == DRBD_C_CONNECTED;
+	if (keep) {
+		drbd_change_cancel(&chg);
+		return;
+	}
+	s->new.role = DRBD_ROLE_SECONDARY;
+	res->explicit_primary = false;
+	drbd_change_end(&chg);
+}
+
 static void drbd_role_log_force(struct drbd_resource *res,
 				const struct drbd_role_change *role)
 {
@@ -264,8 +290,9 @@ static void drbd_role_log_force(struct drbd_resource *res,
 }
 
 /*
- * With protocols A and B, a lost Primary has completed writes that may still be
- * on their way to our backing device. A local read would overtake them.
+ * Writes of a lost Primary may still be on their way to our backing device. A
+ * local read would overtake them, and the data would change afterwards. With
+ * protocols A and B, these writes may even have completed.
  */
 bool drbd_lost_peer_writes_pending(struct drbd_resource *res)
 {
@@ -277,7 +304,6 @@ bool drbd_lost_peer_writes_pending(struct drbd_resource *res)
 	for (c = 0; s->old.role != DRBD_ROLE_PRIMARY && c < s->nconn; c++) {
 		conn = xa_load(&res->connections, s->conn[c].node_id);
 		if (conn && s->conn[c].old.cstate != DRBD_C_CONNECTED &&
-		    conn->conf.wire_protocol != DRBD_PROTOCOL_C &&
 		    !list_empty(&conn->in.order))
 			return true;
 	}

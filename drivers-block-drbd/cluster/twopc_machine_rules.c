@@ -297,17 +297,6 @@ static enum drbd_rv twopc_final_check(struct drbd_twopc *tp,
 	return rv;
 }
 
-/*
- * The Primaries outside @near, whose writes this node misses. Those without
- * access to data do not count: our disk may be the last good copy.
- */
-static u64 twopc_far_primaries(const struct drbd_twopc_msg *commit, u64 near)
-{
-	if (commit->flags & DRBD_TWOPC_PRI_INCAPABLE)
-		return 0;
-	return commit->primary_nodes & DRBD_TWOPC_REAL_NODES & ~near;
-}
-
 /* Nodes that are members after the commit, whether reachable or not */
 static u64 twopc_kept_members(const struct drbd_twopc_env *env,
 			      const struct drbd_twopc_msg *msg)
@@ -342,7 +331,7 @@ static void twopc_initiator_apply(struct drbd_twopc *tp,
 		apply->size = tp->end.size;
 		apply->children = tp->votes.asked;
 	} else {
-		far = twopc_far_primaries(&tp->end, near);
+		far = drbd_twopc_far_primaries(&tp->end, near);
 		apply->confirm = drbd_twopc_is_empty(msg) &&
 				 (!far || apply->primary_nodes & me);
 		/*
@@ -371,8 +360,8 @@ static void twopc_initiator_apply(struct drbd_twopc *tp,
  *
  * A node outdates its disks if COMMIT names a Primary that is not its neighbor.
  * A Primary without data should not cause that. DRBD_TWOPC_PRI_INCAPABLE covers
- * all Primaries, so if others have data, a promotion leaves it out instead.
- * Other transactions still name it then, unless it is their initiator.
+ * all Primaries, so if others have data, promotions and empty transactions omit
+ * it instead. The others still name it then, unless it is their initiator.
  */
 static u64 twopc_build_commit(struct drbd_twopc *tp)
 {
@@ -383,7 +372,8 @@ static u64 twopc_build_commit(struct drbd_twopc *tp)
 	tp->end.primary_nodes = tp->reply.primary_nodes;
 	if (tp->reply.primary_nodes && !tp->reply.weak_nodes)
 		tp->end.flags |= DRBD_TWOPC_PRI_INCAPABLE;
-	else if (drbd_twopc_role_value(&tp->msg) == DRBD_ROLE_PRIMARY)
+	else if (drbd_twopc_role_value(&tp->msg) == DRBD_ROLE_PRIMARY ||
+		 drbd_twopc_is_empty(&tp->msg))
 		tp->end.primary_nodes &= ~tp->reply.incapable;
 	if (drbd_twopc_is_disconnect(&tp->msg) &&
 	    !(reachable & target_reachable)) {
@@ -753,6 +743,9 @@ static void twopc_send_reply(struct drbd_twopc *tp, enum drbd_twopc_cmd cmd,
 		reply.primary_nodes = tp->reply.primary_nodes;
 		reply.weak_nodes = tp->reply.weak_nodes | tp->own_weak;
 		reply.size = tp->reply.max_size;
+		/* The initiator could not tell which Primary has no data. */
+		if (reply.weak_nodes && drbd_twopc_is_empty(&tp->msg))
+			reply.primary_nodes &= ~tp->reply.incapable;
 	}
 	twopc_add_send(acts, nodes, &reply);
 }
@@ -878,6 +871,8 @@ static void twopc_init_reply(struct drbd_twopc *tp,
 		reply->primary_nodes = me;
 		if (env->data_access)
 			tp->own_weak = ~reply->reachable_nodes;
+		else
+			reply->incapable = me;
 	}
 }
 
@@ -1168,6 +1163,7 @@ static void twopc_prepare_apply(const struct drbd_twopc *tp,
 	const u64 *reachable = believe ? &end->reachable_nodes : NULL;
 	u64 initiator = drbd_node_mask(msg->initiator);
 	u64 joining = twopc_kept_members(env, msg);
+	u64 me = drbd_node_mask(tp->me);
 	u64 primaries;
 
 	*apply = (struct drbd_twopc_apply) {
@@ -1192,13 +1188,14 @@ static void twopc_prepare_apply(const struct drbd_twopc *tp,
 	 * each runs one that outdates the other, unless the first has left the
 	 * second without data. None follows a connect, so that outdates both.
 	 */
-	primaries = twopc_far_primaries(end, near | drbd_node_mask(tp->me));
+	primaries = drbd_twopc_far_primaries(end, near | me);
 	apply->far_primary = primaries;
 	if (env->primary ? !drbd_twopc_is_connect(msg) : env->empty_pending)
 		primaries &= initiator;
 	apply->outdate = primaries;
 	/* An initiator that asks a Primary through others outdates itself. */
 	apply->peer_outdated = empty && env->primary &&
+			       end->primary_nodes & me &&
 			       !((tp->parents | env->connected) & initiator) &&
 			       !incapable && !(end->primary_nodes & initiator);
 }

@@ -334,6 +334,17 @@ void drbd_twopc_merge(struct drbd_twopc_reply *sum,
 	sum->max_size = min(sum->max_size, yes->size);
 }
 
+/*
+ * The Primaries outside @near, whose writes this node misses. Those without
+ * access to data do not count: our disk may be the last good copy.
+ */
+u64 drbd_twopc_far_primaries(const struct drbd_twopc_msg *commit, u64 near)
+{
+	if (commit->flags & DRBD_TWOPC_PRI_INCAPABLE)
+		return 0;
+	return commit->primary_nodes & DRBD_TWOPC_REAL_NODES & ~near;
+}
+
 /* Does @msg disconnect the initiator from @node, and outdate that node? */
 bool drbd_twopc_outdates(const struct drbd_twopc_msg *msg, int node)
 {

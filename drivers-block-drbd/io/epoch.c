@@ -767,8 +767,9 @@ static void drbd_compare_left_out(struct drbd_device *dev, u64 nodes)
 }
 
 /*
- * A peer without a bitmap UUID counts as in sync. If it is not in @nodes, it
- * lacks a write although no new current UUID says so yet; remember that.
+ * A peer counts as in sync if its bitmap UUID is zero or, for one that only the
+ * Primary is connected to, the current UUID. If it is not in @nodes, it lacks a
+ * write although no new current UUID says so yet; remember that.
  */
 static void drbd_note_left_out(struct drbd_device *dev, u64 nodes)
 {
@@ -779,9 +780,11 @@ static void drbd_note_left_out(struct drbd_device *dev, u64 nodes)
 	for (c = 0; d >= 0 && c < s->nconn; c++) {
 		const struct drbd_uuid_slot *slot =
 			&dev->uuids.slots[s->conn[c].node_id];
+		bool in_sync = !slot->uuid ||
+			drbd_uuid_equal(slot->uuid, dev->uuids.current_uuid);
 
 		if (!(nodes & drbd_node_mask(s->conn[c].node_id)) &&
-		    !slot->uuid && slot->bitmap_index >= 0 &&
+		    in_sync && slot->bitmap_index >= 0 &&
 		    drbd_state_pd(s, d, c)->old.disk > DRBD_D_INCONSISTENT)
 			dev->left_out |= drbd_node_mask(s->conn[c].node_id);
 	}

@@ -153,11 +153,14 @@ static bool drbd_new_uuid_diskless(struct drbd_device *dev, bool forced)
 		struct drbd_peer_device *pd =
 			xa_load(&conn->peer_devices, dev->volume);
 
-		if (pd && tell & drbd_node_mask(node) &&
-		    env.disk != DRBD_D_NEGOTIATING)
+		if (!pd || !(tell & drbd_node_mask(node)))
+			continue;
+		if (env.disk != DRBD_D_NEGOTIATING)
 			pd->told = (struct drbd_uuids_sent) {
 				.current_uuid = exposed,
 			};
+		else if (env.peer[node].disk == DRBD_D_UP_TO_DATE)
+			pd->attach_uuid = exposed;
 	}
 	weak = drbd_uuid_weak_nodes(&env, dev->res->node_id);
 	if (tell) {

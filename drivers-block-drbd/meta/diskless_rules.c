@@ -39,6 +39,7 @@ static bool peer_sees_absent_in_sync(const struct drbd_uuids *ids,
 				     bool intentional, u64 absent)
 {
 	const u64 *bitmap = env->peer[p].uuids->bitmap;
+	u64 listed = drbd_peer_listed_nodes(env->peer[p].uuids);
 	bool none_behind = true;
 	int n;
 
@@ -47,6 +48,10 @@ static bool peer_sees_absent_in_sync(const struct drbd_uuids *ids,
 
 		if (n == p)
 			continue;
+		/* A node that is unknown here may expose or get this UUID. */
+		if (n != ids->self && !peer->configured &&
+		    listed & drbd_node_mask(n))
+			return true;
 		if (n != ids->self && peer->configured &&
 		    drbd_uuid_is_valid(bitmap[n]))
 			none_behind = false;
@@ -98,6 +103,15 @@ static bool peer_needs_rotation(const struct drbd_uuids *ids,
 	    !drbd_peer_has_uuid(peer->uuids, ids->exposed))
 		return true;
 	if (absent_disk_may_have_uuid(peer, ids->exposed))
+		return true;
+	/*
+	 * It has passed on an I/O error, and may fail to record that. A disk
+	 * that is not connected to it lists it as left behind in any case.
+	 */
+	if (peer->repl == DRBD_R_ESTABLISHED &&
+	    peer->disk == DRBD_D_INCONSISTENT && peer->uuids &&
+	    !(peer->uuids->flags & DRBD_UUID_FLAG_INCONSISTENT) &&
+	    drbd_uuid_equal(peer->uuids->current_uuid, ids->exposed))
 		return true;
 	/* It may have got the UUID from another Primary since. */
 	if (!newest && !peer->no_bitmap && !drbd_uuid_connected(peer) &&

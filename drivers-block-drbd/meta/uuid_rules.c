@@ -286,6 +286,12 @@ u64 drbd_uuid_fallback(const struct drbd_uuid_slot *slot)
 	return slot->uuid || slot->fallback ? slot->fallback : slot->confirmed;
 }
 
+/* The UUID to revert to if the node has not got the current one, or 0 */
+u64 drbd_uuid_last_confirmed(const struct drbd_uuid_slot *slot)
+{
+	return slot->uuid ? slot->fallback : slot->confirmed;
+}
+
 /* Is this peer left behind by a new generation? */
 static bool uuid_peer_left_behind(const struct drbd_uuid_peer *peer,
 				  const struct drbd_uuid_slot *slot, bool weak)

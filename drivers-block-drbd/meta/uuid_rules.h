@@ -118,6 +118,7 @@ u64 drbd_uuid_max_dagtag(const struct drbd_uuids *ids);
 int drbd_uuid_free_index(const struct drbd_uuids *ids);
 int drbd_uuid_vacant_index(const struct drbd_uuids *ids, u64 uuid);
 u64 drbd_uuid_fallback(const struct drbd_uuid_slot *slot);
+u64 drbd_uuid_last_confirmed(const struct drbd_uuid_slot *slot);
 u64 drbd_uuid_save_in_slots(struct drbd_uuids *ids,
 			    const struct drbd_uuid_env *env, u64 weak,
 			    u64 dagtag, u64 fresh);

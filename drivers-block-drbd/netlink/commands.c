@@ -520,6 +520,7 @@ static int drbd_adm_new_device(struct drbd_cmd *cmd,
 		return drbd_cmd_invalid(cmd, "%s", text);
 	if (cmd->device && !cmd->device->unregistered)
 		return DRBD_NO_ERROR;
+	drbd_demote_before_first_volume(res);
 	mutex_lock(&res->conf);
 	dev = drbd_device_create(res, cmd->minor, cmd->volume, conf);
 	if (!IS_ERR(dev))

@@ -578,6 +578,7 @@ static void drbd_resync_init_target(struct drbd_peer_device *pd)
 	int d = drbd_states_dev(st, dev->volume);
 	int c = drbd_states_conn(st, pd->conn->node_id);
 	struct drbd_uuid_env env;
+	bool crossed;
 
 	lockdep_assert_held(&pd->dev->res->st.lock);
 
@@ -589,7 +590,12 @@ static void drbd_resync_init_target(struct drbd_peer_device *pd)
 	if (!pd->uuids_valid)
 		return;
 	drbd_volume_uuid_env(dev, &env);
-	if (!drbd_state_resync_rolls_back(&st->s, d, c))
+	/* The source's answer to our attach may have crossed our new UUID. */
+	crossed = pd->attach_uuid &&
+		  drbd_uuid_equal(pd->attach_uuid, dev->uuids.exposed) &&
+		  pd->state.disk == DRBD_D_UP_TO_DATE &&
+		  !drbd_peer_has_uuid(&pd->uuids, pd->attach_uuid);
+	if (!crossed && !drbd_state_resync_rolls_back(&st->s, d, c))
 		drbd_uuid_set_exposed(&dev->uuids, pd->uuids.current_uuid,
 				      st->s.old.role);
 	drbd_uuid_start_target(&dev->uuids, &env, pd->conn->node_id,

@@ -900,6 +900,7 @@ bool drbd_recheck_refused(struct drbd_peer_device *pd,
 static void drbd_recheck_apply_result(struct drbd_rs *rs, bool equal)
 {
 	struct drbd_peer_device *pd = rs->pd;
+	u64 referee = pd->resync.recheck.referee;
 	struct drbd_device *dev = pd->dev;
 	int node = pd->conn->node_id;
 
@@ -910,6 +911,8 @@ static void drbd_recheck_apply_result(struct drbd_rs *rs, bool equal)
 		pd->resync.recheck.again = true;
 		return;
 	}
+	if (!equal && referee && !drbd_volume_out_of_sync(dev, __ffs64(referee)))
+		pd->resync.recheck.peer_deviates = true;
 	guard(spinlock)(&dev->bm_lock);
 	if (!(dev->bm.rechecked & ~dev->bm_sending & drbd_recheck_slot_mask(pd)))
 		return;
@@ -1128,6 +1131,42 @@ void drbd_report_bits_cleared(struct drbd_peer_device *pd)
 	drbd_send_uuids(pd, 0);
 }
 
+/*
+ * Two Secondaries still differ in a second pass, so one of them differs from
+ * the disk of their Primary. No node may have bits for that. Mark these blocks
+ * for the Primary too: that recheck repairs this disk, or shows that the peer's
+ * is the one to resync. The caller holds a disk reference.
+ */
+static noinline_for_stack void
+drbd_recheck_with_primary(struct drbd_peer_device *pd)
+{
+	struct drbd_recheck *rc = &pd->resync.recheck;
+	struct drbd_device *dev = pd->dev;
+	struct drbd_peer_device *primary;
+	int node = pd->conn->node_id;
+	struct drbd_uuid_env env;
+	u64 primaries;
+	u32 slot;
+
+	scoped_guard(spinlock_irq, &dev->res->st.lock) {
+		drbd_volume_uuid_env(dev, &env);
+		primaries = drbd_uuid_authoritative(&env);
+		if (!rc->differs || !rc->unsettled || !rc->repeats ||
+		    env.role == DRBD_ROLE_PRIMARY ||
+		    hweight64(primaries) != 1 || primaries == rc->referee)
+			return;
+		primary = drbd_device_peer(dev, __ffs64(primaries));
+		if (!primary || primary == pd || !drbd_recheck_allowed(primary))
+			return;
+		slot = drbd_recheck_slot_mask(primary);
+		rc->referee = primaries;
+		rc->peer_deviates = false;
+	}
+	drbd_bm_slot_merge(dev, dev->uuids.slots[node].bitmap_index, slot);
+	guard(spinlock_irq)(&dev->res->st.lock);
+	drbd_device_bits_set(dev, slot);
+}
+
 /* The recheck part of the resync work */
 void drbd_recheck_work(struct drbd_peer_device *pd)
 {
@@ -1138,6 +1177,8 @@ void drbd_recheck_work(struct drbd_peer_device *pd)
 	if (!drbd_recheck_due(pd) || !drbd_get_ldev(dev))
 		return;
 	more = drbd_recheck_next_request(pd);
+	if (!more)
+		drbd_recheck_with_primary(pd);
 	drbd_put_ldev(dev);
 	if (more)
 		return;

@@ -1000,6 +1000,17 @@ static u64 far_members(const struct drbd_state_vector *s)
 	return far;
 }
 
+/* Suspend I/O until the "primary-resume" two-phase commit. */
+static void hold_io(const struct rule_ctx *at)
+{
+	struct drbd_state_vector *s = at->s;
+
+	s->new.resume_held = true;
+	if (!drbd_state_suspended(s, DRBD_OLD) &&
+	    drbd_state_all_quorate(s, DRBD_OLD))
+		s->new.held_idle = at->dev->idle;
+}
+
 /*
  * A lost peer may keep quorum through the same tiebreaker, or together with the
  * peer whose quorum this diskless node relies on. It could then be promoted
@@ -1019,7 +1030,7 @@ static void hold_for_lost_voter(const struct rule_ctx *at)
 	if (at->dev->quorum_computed.borrowed ||
 	    (at->dev->quorum_computed.by_tiebreaker &&
 	     pd->new.disk == DRBD_D_UNKNOWN))
-		at->s->new.resume_held = true;
+		hold_io(at);
 }
 
 /*
@@ -1039,10 +1050,7 @@ static void hold_for_lost_primary(const struct rule_ctx *at)
 	    at->dev->new.disk == DRBD_D_UP_TO_DATE ||
 	    !drbd_state_has_good_data(s, at->d, DRBD_NEW))
 		return;
-	s->new.resume_held = true;
-	if (!drbd_state_suspended(s, DRBD_OLD) &&
-	    drbd_state_all_quorate(s, DRBD_OLD))
-		s->new.held_idle = at->dev->idle;
+	hold_io(at);
 }
 
 /*
@@ -1076,11 +1084,20 @@ static void suspend_without_data(struct drbd_state_vector *s)
 			   (lost || s->new.susp_nod));
 }
 
+/* Does a connected peer show that its disk is of an earlier generation? */
+static bool known_left_behind(const struct drbd_state_dev *dev,
+			      const struct drbd_state_pd *pd)
+{
+	return pd->new.repl > DRBD_R_ESTABLISHED && pd->bitmap_uuid &&
+	       pd->current_uuid &&
+	       !drbd_uuid_equal(pd->current_uuid, dev->current_uuid);
+}
+
 /*
- * Is it certain that no disk has missed a write of this Primary? If it has
- * written at all, it takes an UpToDate disk to tell, or a hold during which no
- * write was in flight. A second Primary starts a generation itself before it
- * completes a write that a disk has missed.
+ * Is it certain that no disk of our generation has missed a write of this
+ * Primary? If it has written at all, it takes an UpToDate disk to tell, or a
+ * hold during which no write was in flight. A second Primary starts a
+ * generation itself before it completes a write that a disk has missed.
  */
 static bool no_write_missed(const struct drbd_state_vector *s, unsigned int d)
 {
@@ -1089,7 +1106,8 @@ static bool no_write_missed(const struct drbd_state_vector *s, unsigned int d)
 	if (s->dev[d].unwritten || (s->old.held_idle && s->dev[d].idle))
 		return true;
 	drbd_state_for_each_pd(s, d, pd) {
-		if (pd->oos_bits && !s->unwritten)
+		if (pd->oos_bits && !s->unwritten &&
+		    !known_left_behind(&s->dev[d], pd))
 			return false;
 	}
 	return s->dev[d].idle &&

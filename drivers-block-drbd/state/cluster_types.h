@@ -302,6 +302,7 @@ struct drbd_twopc_handshake {
 	bool disconnect; /* the handshake refuses the connection */
 	bool sizes_differ; /* the two nodes may not agree on the size yet */
 	bool demoted;	/* by a split-brain policy, after we sent our role */
+	bool overtaken;	/* by an invalidate; protected by the state lock */
 };
 
 /* Result of comparing two nodes */

@@ -287,6 +287,8 @@ struct drbd_recheck {
 	bool again;		/* a block was skipped: busy, or no memory */
 	bool differs;		/* a marked block was found to differ */
 	bool follows;		/* the peer was to be the source as Primary */
+	u64 referee;		/* mask of the Primary that we compare with too */
+	bool peer_deviates;	/* a block differs, and we agree with @referee */
 	bool unsettled;		/* a read has failed or differed in this pass */
 	u8 repeats;		/* passes repeated because of @unsettled */
 	bool served;		/* the read of drbd_probe_source() succeeded */
@@ -546,6 +548,8 @@ struct drbd_connection {
  * @up_to_date_until: until then, in jiffies, the peer may take our disk for
  *   UpToDate, as a later P_STATE can be in transit; set under @state_mutex
  *   instead
+ * @attach_uuid: a new UUID that the peer is to adopt, but that was sent while
+ *   our disk was Negotiating; or 0 [S]
  * @acked_uuid: the last new current UUID under which the peer has acked a write
  * @target_until: until then, in jiffies, the P_STATE can be in transit that
  *   shows that a transaction has made the peer a sync target, or that it is
@@ -623,6 +627,7 @@ struct drbd_peer_device {
 	enum drbd_disk told_disk;
 	enum drbd_disk sent_disk;
 	atomic64_t up_to_date_until;
+	u64 attach_uuid;
 	u64 acked_uuid;
 	u64 target_until;
 	bool disk_failing;

@@ -206,6 +206,9 @@ struct drbd_read_counters {
  * @outdated: the admin has asked for the disk to be Outdated
  * @was_up_to_date: the disk has been UpToDate since it was attached [S]
  * @last_good: current UUID when the disk fell below Consistent, or else 0 [S]
+ * @unused_next: an unused successor of @last_good that a peer has, or 0 [S]
+ * @included: nodes that no generation after @last_good has left behind, of
+ *   those that this node may have voted for [S]
  * @rivals: this node, and those that drbd_disk_is_newest() compares it with;
  *   0 once one of them may have newer data than @last_good [S]
  * @blank: peers that have stayed connected with freshly created metadata since
@@ -350,6 +353,8 @@ struct drbd_device {
 	bool outdated;
 	bool was_up_to_date;
 	u64 last_good;
+	u64 unused_next;
+	u64 included;
 	u64 rivals;
 	u64 blank;
 	u64 raised;

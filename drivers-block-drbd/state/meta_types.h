@@ -261,8 +261,8 @@ struct drbd_uuids {
 	/* @current_uuid before the last rotation, or 0; not persistent */
 	u64 previous;
 	/*
-	 * invalidated after a crash as Primary; it has not met a disk or a
-	 * Primary since, so it has no part in a generation after @current_uuid
+	 * invalidated while good, or after a crash as Primary; it has not met a
+	 * disk or a Primary since, so it has no part in a later generation
 	 */
 	bool invalidated;
 	/* node whose rotation led to @current_uuid, for ties; 0 if unknown */

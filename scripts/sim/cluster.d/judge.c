@@ -709,6 +709,16 @@ void judge_replace(struct node *n)
 	}
 }
 
+/* Like a request, invalidate-remote of an absent peer starts a generation; see "Not guaranteed" in guarantees.rst. */
+void judge_invalidated_peer(struct node *n, int vol, int peer)
+{
+	judge_observe();
+	if (!n->view.primary || n->view.connected & 1U << peer)
+		return;
+	n->life->used[vol] = true;
+	track_who_is_behind(vol);
+}
+
 /* An 8.4 peer may have agreed before the link failed; see "Peers that run DRBD 8.4" in guarantees.rst. */
 void judge_detach_ended(struct node *n, int vol)
 {

@@ -594,8 +594,13 @@ static void do_invalidate(struct life *life, struct step *s)
 
 static void do_invalidate_peer(struct life *life, struct step *s)
 {
-	if (!no_disk(s->node, s->vol) && !judge_is_stale(s->node))
-		GIVE_UP(life, s->peer, s->vol, s->peer->id, invalidate_peer, !flag(s, "marked"));
+	if (no_disk(s->node, s->vol) || judge_is_stale(s->node) || no_disk(s->peer, s->vol) ||
+	    !judge_give_up(s->peer, s->vol, "invalidate_peer"))
+		return;
+	if (succeeded(ADMIN(life, s->vol, s->peer->id, invalidate_peer, !flag(s, "marked"))) && !life->dead)
+		judge_invalidated_peer(s->node, s->vol, s->peer->id);
+	sim_sleep(SEC);
+	s->peer->vol[s->vol].faulty = false;
 }
 
 /* As LINSTOR gives a disk to a diskless node: the peers get a bitmap slot for it, then it attaches. */

@@ -391,6 +391,7 @@ void judge_recover(struct node *n);
 void judge_each_side_equal(void);
 bool judge_set_aside(struct node *n, int vol);
 void judge_state_change(struct node *n, const struct drbd_state_vector *s);
+void judge_invalidated_peer(struct node *n, int vol, int peer);
 void judge_detach_ended(struct node *n, int vol);
 void judge_split_brain(struct node *n, int peer, bool by_policy);
 bool judge_is_stale(const struct node *n);
