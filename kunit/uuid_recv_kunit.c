@@ -344,6 +344,25 @@ static void recv_received_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_uuid_received(&f->ids, &f->env, 1, &row->ctx), todo);
 }
 
+/* With the UUID of its source, the claim of a sync target would beat node 2. */
+static void recv_target_claims_test(struct kunit *test)
+{
+	const struct drbd_uuid_recv_ctx ctx = { .crashed = true };
+	struct fixture *f = setup(test, 0, A);
+	unsigned int todo;
+
+	f->env.role = DRBD_ROLE_SECONDARY;
+	f->env.disk = DRBD_D_INCONSISTENT;
+	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_SYNC_TARGET);
+	add_peer(f, 2, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
+	f->view[1].current_uuid = B;
+	f->view[2].current_uuid = B;
+	f->view[2].flags = DRBD_UUID_FLAG_STABLE | DRBD_UUID_FLAG_GOT_STABLE;
+	todo = drbd_uuid_received(&f->ids, &f->env, 2, &ctx);
+	KUNIT_EXPECT_EQ(test, todo & (DRBD_RECV_REPLY | DRBD_RECV_REPLY_DISKS),
+			DRBD_RECV_REPLY_DISKS);
+}
+
 /* The UUID from before our rotation is no reaction to the loss of our disk. */
 static void recv_stale_reaction_test(struct kunit *test)
 {
@@ -907,6 +926,7 @@ static struct kunit_case recv_cases[] = {
 	KUNIT_CASE(recv_keep_several_test),
 	KUNIT_CASE(recv_fork_test),
 	KUNIT_CASE_PARAM(recv_received_test, received_gen_params),
+	KUNIT_CASE(recv_target_claims_test),
 	KUNIT_CASE(recv_stale_reaction_test),
 	KUNIT_CASE(recv_unstable_answer_test),
 	KUNIT_CASE(recv_new_current_test),

@@ -77,6 +77,8 @@ extern const struct drbd_states_ops drbd_resource_state_ops;
 
 u64 drbd_outdated_peers(const struct drbd_state_vector *s, int lost);
 bool drbd_peer_lags_exposed(struct drbd_peer_device *pd);
+bool drbd_peer_has_other_primary(struct drbd_peer_device *pd,
+				 enum drbd_repl repl);
 bool drbd_primary_replaced(struct drbd_peer_device *pd, enum drbd_repl repl);
 
 /*
@@ -174,6 +176,7 @@ bool drbd_fence_peer(struct drbd_connection *conn);
 bool drbd_close_half_open(struct drbd_resource *res);
 void drbd_fence_on_conn_loss(struct drbd_connection *conn);
 void drbd_fence_work(struct work_struct *work);
+void drbd_fence_queue(struct drbd_connection *conn);
 void drbd_fence_resume_io(struct drbd_connection *conn, bool anyway);
 void drbd_req_release_peer(struct drbd_connection *conn);
 

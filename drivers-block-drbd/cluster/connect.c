@@ -142,12 +142,12 @@ void drbd_collect_revert_limits(struct drbd_peer_device *pd,
 	if (pd->notified & DRBD_HS_MAYBE_UNUSED)
 		waited = jiffies - pd->unused_since;
 	h->revert_overdue = waited >= REVERT_TIMEOUT;
+	h->defer_overdue = waited >= DEFER_RESYNC_TIMEOUT;
 	h->peer_included = pd->dev->included & drbd_node_mask(h->c.peer);
 	/* With protocols A and B, an Outdated disk does not send that flag. */
 	h->crashed = h->c.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY ||
 		     (sd && sd->old.crashed_primary);
-	if (h->role == DRBD_ROLE_PRIMARY ||
-	    !(h->crashed || (h->disk == DRBD_D_INCONSISTENT && !h->is_target)))
+	if (h->role == DRBD_ROLE_PRIMARY)
 		return;
 	for (node = 0; node < DRBD_NODES; node++) {
 		const struct drbd_uuid_slot *slot = &h->c.ids->slots[node];
@@ -158,11 +158,13 @@ void drbd_collect_revert_limits(struct drbd_peer_device *pd,
 			continue;
 		h->uuid_pinned |= drbd_may_be_sync_target(other, slot);
 		/* Do not wait for a peer whose own connect is being retried. */
-		if (waited < DEFER_RESYNC_TIMEOUT && slot->confirmed &&
+		if (!h->defer_overdue && slot->confirmed &&
 		    drbd_pd_repl(other) == DRBD_R_OFF &&
 		    !(other->notified & DRBD_HS_MAYBE_UNUSED))
-			h->defer_resync = true;
+			h->unconfirmed_absent = true;
 	}
+	if (h->crashed || (h->disk == DRBD_D_INCONSISTENT && !h->is_target))
+		h->defer_resync = h->unconfirmed_absent;
 }
 
 static int drbd_receive_one_packet(struct drbd_connection *conn)

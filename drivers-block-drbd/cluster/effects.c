@@ -60,17 +60,30 @@ bool drbd_peer_lags_exposed(struct drbd_peer_device *pd)
 }
 
 /*
- * Is the peer another Primary, or connected to one, in a generation other than
- * ours? Its UUIDs need not show that as a successor: it may have no disk, or be
- * waiting for a resync.
+ * This Primary has no data. Is the connecting peer another Primary, or next to
+ * one, in a different generation? Its UUIDs need not show that as a successor:
+ * it may have no disk, or be waiting for a resync. But once connected, that
+ * node would pass for a second Primary. @repl is the result of the handshake.
  */
-static bool drbd_peer_has_other_primary(struct drbd_peer_device *pd)
+bool drbd_peer_has_other_primary(struct drbd_peer_device *pd,
+				 enum drbd_repl repl)
 {
 	const struct drbd_peer_uuids *view = &pd->uuids;
-	const struct drbd_uuids *ids = &pd->dev->uuids;
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	int d = drbd_states_dev(st, dev->volume);
 
-	if (drbd_uuid_unset(ids->exposed) ||
-	    drbd_uuid_equal(view->current_uuid, ids->exposed))
+	lockdep_assert_held(&st->lock);
+
+	if (d < 0 || st->s.old.role != DRBD_ROLE_PRIMARY ||
+	    st->s.dev[d].old.disk > DRBD_D_OUTDATED ||
+	    drbd_state_has_good_data(&st->s, d, DRBD_OLD))
+		return false;
+	if (!drbd_two_primaries_allowed(dev->res) ||
+	    drbd_has_second_primary(pd->conn) || drbd_conn_is_84(pd->conn))
+		return false;
+	if (repl == DRBD_R_WF_BITMAP_S || drbd_uuid_unset(dev->uuids.exposed) ||
+	    drbd_uuid_equal(view->current_uuid, dev->uuids.exposed))
 		return false;
 	return pd->state.role == DRBD_ROLE_PRIMARY ||
 	       (view->bitmap_mask && !(view->flags & DRBD_UUID_FLAG_STABLE));
@@ -101,12 +114,6 @@ bool drbd_primary_replaced(struct drbd_peer_device *pd, enum drbd_repl repl)
 	if (st->s.dev[d].old.have_quorum &&
 	    drbd_state_has_good_data(&st->s, d, DRBD_OLD))
 		return false;
-	/* After the connect, that node would pass for a second Primary. */
-	if (drbd_two_primaries_allowed(dev->res) &&
-	    drbd_pd_repl(pd) == DRBD_R_OFF &&
-	    !drbd_state_has_good_data(&st->s, d, DRBD_OLD) &&
-	    drbd_peer_has_other_primary(pd))
-		return true;
 	/* A diskless peer lists no bitmap UUIDs. */
 	return pd->uuids.bitmap_mask &&
 	       drbd_diskless_peer_ahead(&dev->uuids, &pd->uuids, &dev->exposed);
@@ -340,6 +347,24 @@ static void drbd_expire_discard_my_data(struct drbd_resource *res)
 	}
 }
 
+/* Carry out what fence_with_regained_data() has decided. */
+static void drbd_fence_due_peers(struct drbd_resource *res)
+{
+	struct drbd_connection *conn;
+	unsigned int c;
+
+	for (c = 0; c < res->st.s.nconn; c++) {
+		struct drbd_state_conn *sc = &res->st.s.conn[c];
+
+		if (!sc->old.fence_due)
+			continue;
+		sc->old.fence_due = false;
+		conn = xa_load(&res->connections, sc->node_id);
+		if (conn && !READ_ONCE(conn->unregistered))
+			drbd_fence_queue(conn);
+	}
+}
+
 static void drbd_state_published(struct drbd_states *st)
 {
 	struct drbd_resource *res = drbd_states_resource(st);
@@ -362,6 +387,7 @@ static void drbd_state_published(struct drbd_states *st)
 		for (i = 0; i < DRBD_NODES; i++)
 			dev->uuids.slots[i].flags = sd->slot_flags[i];
 	}
+	drbd_fence_due_peers(res);
 	drbd_req_state_changed(res);
 	drbd_flush_state_changed(res);
 }

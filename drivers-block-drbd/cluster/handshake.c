@@ -937,9 +937,10 @@ static void drbd_handshake_store_result(struct drbd_peer_device *pd,
 	spin_lock_irq(&conn->res->st.lock);
 	if ((r->outcome == DRBD_OUTCOME_CONNECT ||
 	     r->outcome == DRBD_OUTCOME_RETRY) &&
-	    drbd_primary_replaced(pd, r->repl)) {
+	    (drbd_primary_replaced(pd, r->repl) ||
+	     drbd_peer_has_other_primary(pd, r->repl))) {
 		if (!drbd_handshake_log_suppressed(conn))
-			drbd_warn(pd, "peer has newer data; demote this node to connect\n");
+			drbd_warn(pd, "peer has the data of another Primary; demote this node to connect\n");
 		r->outcome = DRBD_OUTCOME_RETRY;
 	}
 	if (pd->hs_uuids)

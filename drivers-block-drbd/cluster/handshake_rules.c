@@ -819,6 +819,32 @@ static bool attach_needs_reconnect(const struct drbd_handshake *h,
 	       (h->sb.quorum || h->stonith || h->disk == DRBD_D_INCONSISTENT);
 }
 
+/* Would this resync keep a disk from reverting, if it started now? */
+static bool revert_comes_first(const struct drbd_handshake *h,
+			       const struct drbd_uuid_decision *d)
+{
+	const struct drbd_uuid_compare_input *c = &h->c;
+
+	if (!c->connecting || h->dry_run || h->role != DRBD_ROLE_SECONDARY ||
+	    (c->flags | c->view->flags) & DRBD_UUID_FLAG_DISCARD_MY_DATA)
+		return false;
+	/* A sync target does not show its own UUID until it has finished. */
+	if (drbd_strategy_is_source(d->strategy))
+		return c->view->flags & DRBD_UUID_FLAG_SYNC_TARGET &&
+		       !h->revert_overdue && inconsistent_disk_yields(h) &&
+		       peer_was_to_follow(h) &&
+		       drbd_uuid_last_confirmed(&c->ids->slots[c->peer]);
+	if (!drbd_strategy_is_target(d->strategy) ||
+	    h->peer_role != DRBD_ROLE_SECONDARY)
+		return false;
+	/* The peer still has the generation that we have given up. */
+	if (c->view->flags & DRBD_UUID_FLAG_STABLE)
+		return !h->defer_overdue && c->ids->abandoned &&
+		       drbd_uuid_equal(c->ids->abandoned, c->view->current_uuid);
+	/* It may have given up ours, and its Primary does not know that UUID. */
+	return h->unconfirmed_absent && d->rule == DRBD_RULE_HISTORY_PEER;
+}
+
 /*
  * A Primary stores a new UUID before it sends it. If it fails in between and
  * the others take over, it seems to have newer data, or a split brain. But a
@@ -856,13 +882,10 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 	bool wait = h->revert_overdue ? contested && !tied :
 					contested || peer_may_revert;
 
-	/* A sync target does not show its own UUID. Wait for its resync. */
-	if (source && c->connecting && !h->dry_run && confirmed &&
-	    c->view->flags & DRBD_UUID_FLAG_SYNC_TARGET &&
-	    h->role == DRBD_ROLE_SECONDARY && inconsistent_disk_yields(h) &&
-	    peer_was_to_follow(h)) {
+	if (revert_comes_first(h, &r->d)) {
 		r->notices |= DRBD_HS_MAYBE_UNUSED;
 		r->d.strategy = DRBD_RETRY_CONNECT;
+		return;
 	}
 	if (!revert_allowed(h, guarded))
 		return;

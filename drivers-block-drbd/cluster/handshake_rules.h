@@ -53,6 +53,8 @@ struct drbd_handshake {
 	bool peer_left_behind;		/* see drbd_uuid_left_behind() */
 	bool left_behind;		/* the same for our disk */
 	bool defer_resync;		/* our generation may be unused */
+	bool unconfirmed_absent;	/* an absent peer could show that */
+	bool defer_overdue;		/* we have waited enough for one */
 	bool uuid_pinned;		/* an Inconsistent third disk has it */
 	bool crashed;			/* this node has crashed as Primary */
 	bool peer_included;		/* see &drbd_device.included */

@@ -317,14 +317,16 @@ uuids_received_diskless(const struct drbd_uuids *ids,
  * and either node has such a flag. @crashed: our reply would carry one.
  */
 static bool worse_disk_could_win(const struct drbd_uuids *ids,
-				 const struct drbd_uuid_env *env,
-				 const struct drbd_uuid_peer *peer,
+				 const struct drbd_uuid_env *env, int from,
 				 bool crashed)
 {
+	const struct drbd_uuid_peer *peer = &env->peer[from];
 	u64 claims = DRBD_UUID_FLAG_CRASHED_PRIMARY |
 		     DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM;
 
-	if (!drbd_uuid_equal(ids->current_uuid, peer->uuids->current_uuid))
+	/* A sync target replies with the UUID of its source. */
+	if (!drbd_uuid_equal(drbd_uuid_to_send(ids, env, from, NULL),
+			     peer->uuids->current_uuid))
 		return false;
 	if (env->disk == DRBD_D_UP_TO_DATE)
 		return peer->disk != DRBD_D_UP_TO_DATE;
@@ -357,7 +359,7 @@ static unsigned int uuids_received_requests(const struct drbd_uuids *ids,
 	if ((flags & DRBD_UUID_FLAG_GOT_STABLE) &&
 	    peer->repl == DRBD_R_ESTABLISHED && may_compare_uuids(env, from) &&
 	    env_has_disk(env) && !drbd_uuid_crossed_promotion(ids, env, from))
-		todo |= worse_disk_could_win(ids, env, peer, crashed) ?
+		todo |= worse_disk_could_win(ids, env, from, crashed) ?
 			DRBD_RECV_REPLY_DISKS : DRBD_RECV_REPLY;
 	if (flags & DRBD_UUID_FLAG_RESYNC)
 		todo |= flags & DRBD_UUID_FLAG_DISKLESS_PRIMARY ?

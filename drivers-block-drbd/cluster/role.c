@@ -1082,6 +1082,7 @@ void drbd_fence_resume_io(struct drbd_connection *conn, bool anyway)
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "after-fencing";
 	c = drbd_states_conn(st, conn->node_id);
+	anyway |= c >= 0 && st->s.conn[c].old.unfenced;
 	if (c >= 0 && (anyway || drbd_state_fencing_end(&st->s, c, DRBD_OLD) !=
 					 DRBD_FENCING_PENDING))
 		st->s.conn[c].new.susp_fen = false;
@@ -1369,7 +1370,7 @@ bool drbd_fence_peer(struct drbd_connection *conn)
 	struct drbd_fence_conn fc;
 	unsigned int connects;
 	bool known;
-	int code;
+	int code, c;
 
 	drbd_helper_wait_queued(NULL, conn);
 	/* The peers that have our data may be gone too. */
@@ -1383,6 +1384,9 @@ bool drbd_fence_peer(struct drbd_connection *conn)
 	if (known && !fc.primary)
 		conn->outdated_peers |=
 			drbd_outdated_peers(&conn->res->st.s, conn->node_id);
+	c = drbd_states_conn(&conn->res->st, conn->node_id);
+	if (known && drbd_fence_plan(&fc) == DRBD_FENCE_NO_DATA)
+		conn->res->st.s.conn[c].old.unfenced = true;
 	spin_unlock_irq(&conn->res->st.lock);
 	if (!known)
 		return false;
@@ -1391,7 +1395,7 @@ bool drbd_fence_peer(struct drbd_connection *conn)
 		return false;
 	case DRBD_FENCE_NO_DATA:
 		drbd_warn(conn, "not fencing the peer: no Consistent local disk\n");
-		drbd_fence_resume_io(conn, true);
+		drbd_fence_resume_io(conn, false);
 		return false;
 	case DRBD_FENCE_NOT_NEEDED:
 		return true;
@@ -1469,6 +1473,13 @@ void drbd_fence_work(struct work_struct *work)
 	drbd_connection_put(conn);
 }
 
+void drbd_fence_queue(struct drbd_connection *conn)
+{
+	kref_get(&conn->refs);
+	if (!queue_work(drbd_helper_wq, &conn->fence_work))
+		drbd_connection_put(conn);
+}
+
 /*
  * Schedule fencing after a connection loss, if the policy requires it. Happens
  * once per established connection, not for failed reconnects.
@@ -1483,9 +1494,6 @@ void drbd_fence_on_conn_loss(struct drbd_connection *conn)
 	      drbd_fence_sample_state(conn, &fc) && drbd_fence_at_teardown(&fc);
 	conn->fenced = conn->connects;
 	spin_unlock_irq(&conn->res->st.lock);
-	if (!due)
-		return;
-	kref_get(&conn->refs);
-	if (!queue_work(drbd_helper_wq, &conn->fence_work))
-		drbd_connection_put(conn);
+	if (due)
+		drbd_fence_queue(conn);
 }

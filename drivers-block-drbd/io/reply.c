@@ -991,9 +991,13 @@ static bool drbd_any_peer_stalled(struct drbd_resource *res)
 		return false;
 	for (d = 0; d < s->ndev; d++) {
 		resync |= s->dev[d].old.disk == DRBD_D_INCONSISTENT;
-		drbd_state_for_each_pd(s, d, sp)
+		drbd_state_for_each_pd(s, d, sp) {
+			/* Our own resync waits for writes without a local bio. */
+			if (sp->old.repl == DRBD_R_SYNC_TARGET)
+				return true;
 			resync |= sp->old.repl != DRBD_R_OFF &&
 				  sp->old.disk == DRBD_D_INCONSISTENT;
+		}
 	}
 	guard(rcu)();
 	drbd_for_each_connection_rcu(res, i, conn) {

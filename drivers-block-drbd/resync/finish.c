@@ -163,6 +163,27 @@ struct drbd_resync_findings {
 	u64 split;	/* we have a split brain with them */
 };
 
+/*
+ * A Primary may end its resync with a UUID of its own, which is still on its
+ * way to the source. Record that, so that it can revert if it never arrives.
+ */
+static void drbd_resync_keep_unconfirmed(struct drbd_device *dev,
+					 const struct drbd_uuid_env *env)
+{
+	struct drbd_uuids *ids = &dev->uuids;
+	int n;
+
+	if (!drbd_uuid_equal(ids->current_uuid, dev->exposed.unused))
+		return;
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *peer = &env->peer[n];
+
+		if (peer->disk == DRBD_D_UP_TO_DATE && peer->proto >= 124 &&
+		    peer->uuids && !ids->slots[n].uuid)
+			ids->slots[n].confirmed = peer->uuids->advanced_from;
+	}
+}
+
 static void drbd_resync_adopt_uuids(struct drbd_peer_device *pd,
 				    const struct drbd_resync_result *result,
 				    struct drbd_resync_findings *found)
@@ -190,6 +211,7 @@ static void drbd_resync_adopt_uuids(struct drbd_peer_device *pd,
 						    pd->conn->node_id,
 						    pd->resync.start_uuid,
 						    dev->res->dagtag.now);
+	drbd_resync_keep_unconfirmed(dev, &env);
 	/* If a new UUID arrives before the state change, this is repeated. */
 	pd->resync.start_uuid = dev->uuids.current_uuid;
 	/* A slot may have lost bits while it had no UUID yet. */

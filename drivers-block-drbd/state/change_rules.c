@@ -1153,6 +1153,32 @@ static void fail_io_on_demote(struct drbd_state_vector *s, unsigned int flags)
 	}
 }
 
+/*
+ * A Primary without data does not fence. If it gets data back from one peer, it
+ * has to make up for that with the others, which may have taken over.
+ */
+static void fence_with_regained_data(const struct rule_ctx *at)
+{
+	struct drbd_conn_vals *conn = &at->conn->new;
+	unsigned int d;
+
+	if (at->s->new.role != DRBD_ROLE_PRIMARY)
+		return;
+	if (at->s->old.role != DRBD_ROLE_PRIMARY ||
+	    conn->cstate == DRBD_C_CONNECTED)
+		conn->unfenced = false;
+	if (!conn->unfenced || at->pd->new.disk != DRBD_D_UNKNOWN)
+		return;
+	for (d = 0; d < at->s->ndev; d++) {
+		if (!drbd_state_has_good_data(at->s, d, DRBD_NEW))
+			return;
+	}
+	conn->unfenced = false;
+	conn->fence_due = true;
+	if (at->conn->fencing == DRBD_FENCING_RESOURCE_AND_STONITH)
+		conn->susp_fen = true;
+}
+
 /* Apply the remaining rules; quorum_computed must be set for each device. */
 void drbd_state_sanitize_io(struct drbd_state_vector *s, unsigned int flags)
 {
@@ -1161,6 +1187,7 @@ void drbd_state_sanitize_io(struct drbd_state_vector *s, unsigned int flags)
 	apply_rule_to_peers(s, flags, end_forced_out);
 	apply_rule_to_peers(s, flags, hold_for_lost_voter);
 	apply_rule_to_peers(s, flags, hold_for_lost_primary);
+	apply_rule_to_peers(s, flags, fence_with_regained_data);
 	suspend_without_data(s);
 	s->new.susp_quorum = s->suspend_on_no_quorum &&
 			     !drbd_state_all_quorate(s, DRBD_NEW);

@@ -335,8 +335,9 @@ bool drbd_state_relies_on_fencing(const struct drbd_state_vector *s,
  * Its fence-peer helper may have outdated our disks. keep_disk_fenced() need no
  * longer enforce that, so they may ask the other peers for a resync. Any other
  * peer may have fenced us too, for a promotion or before our restart. That ends
- * once all peers are connected, and none is Primary. It also ends when a second
- * Primary connects, as only a resync can make the disks UpToDate then.
+ * once all peers are connected, and none but the last is Primary: an older link
+ * may be half open. It also ends when a second Primary connects, as only a
+ * resync can make the disks UpToDate then.
  */
 bool drbd_state_fencer_returns(const struct drbd_state_vector *s)
 {
@@ -357,14 +358,14 @@ bool drbd_state_fencer_returns(const struct drbd_state_vector *s)
 
 		fencing |= conn->fencing != DRBD_FENCING_DONT_CARE;
 		all &= conn->new.cstate == DRBD_C_CONNECTED &&
-		       conn->new.peer_role == DRBD_ROLE_SECONDARY;
+		       conn->old.peer_role != DRBD_ROLE_PRIMARY;
 		if (!conn->old.was_primary ||
 		    !drbd_state_relies_on_fencing(s, c))
 			continue;
 		if (conn->old.cstate != DRBD_C_CONNECTING ||
-		    conn->new.peer_role != DRBD_ROLE_SECONDARY)
+		    conn->new.cstate != DRBD_C_CONNECTED)
 			return false;
-		returns = true;
+		returns |= conn->new.peer_role == DRBD_ROLE_SECONDARY;
 	}
 	return returns || (fencing && all);
 }

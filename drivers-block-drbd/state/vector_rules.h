@@ -82,6 +82,9 @@ struct drbd_conn_vals {
 	 * promotion since, whose COMMIT we may have missed
 	 */
 	bool may_be_primary;
+	/* this Primary did not fence the lost peer, as it had no good data */
+	bool unfenced;
+	bool fence_due;	/* it has good data again */
 	/* an option, but changing it can give or take access to data */
 	bool allow_remote_read;
 };
