@@ -438,6 +438,9 @@ static void handshake_attach_good_secondary_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_REVERT_SELF);
 	/* An Inconsistent disk may have writes of a later generation. */
 	h->disk = INC;
+	/* That matters if it has voted for them, and a third disk has them. */
+	h->sb.quorum = true;
+	ids->slots[7].flags |= DRBD_MDF_HAVE_BITMAP;
 	drbd_uuid_handshake(h, &r);
 	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_NONE);
 
@@ -599,14 +602,22 @@ static void handshake_invalidated_unused_test(struct kunit *test)
 
 	h->c.connecting = true;
 	ids->slots[h->c.peer].confirmed = ids->history[0];
-	/* Any other Inconsistent disk may have writes of a later generation. */
+	ids->slots[7].flags |= DRBD_MDF_HAVE_BITMAP;
+	/* Without quorum, no Inconsistent disk does. */
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_REVERT_SELF);
+	h->sb.quorum = true;
+	h->peer_included = true;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_REVERT_SELF);
+	/* It may have voted for writes that only the third disk has. */
+	h->peer_included = false;
 	drbd_uuid_handshake(h, &r);
 	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_NONE);
 	ids->invalidated = true;
 	drbd_uuid_handshake(h, &r);
 	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_REVERT_SELF);
 	/* Quorum does not protect data that the administrator has given up. */
-	h->sb.quorum = true;
 	h->sb.quorate = true;
 	drbd_uuid_handshake(h, &r);
 	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_REVERT_SELF);
