@@ -217,8 +217,11 @@ static bool resolve_split_brain(void)
 	if (world.ruined || world.partial_mesh)
 		return false;
 	for (int round = 0; round < 2; round++) {
+		u32 demoted = 0;
+
 		judge_observe();
 		for_each_member(n) {
+			demoted |= n->view.primary ? ID(n) : 0;
 			job_start(n->life, "secondary", demote_job, (void *)(long)n->view.primary);
 			job_start(n->life, "disconnect", disconnect_job, NULL);
 			job_start(n->life, "resume", unpause_job, NULL);
@@ -226,6 +229,10 @@ static bool resolve_split_brain(void)
 		sim_sleep(5 * SEC);
 		world.split_brain = false;
 		why = wait_for(why_busy, 60 * SEC);
+		/* A promotion that was still running has left a Primary without peers. The second round demotes it. */
+		for_each_member(n)
+			if (!round && n->view.primary && !(demoted & ID(n)))
+				why = NULL;
 		if (why)
 			unrest_failure(why, "after a split brain");
 	}
