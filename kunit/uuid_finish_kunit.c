@@ -106,6 +106,28 @@ static void finish_far_nodes_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->ids.slots[3].uuid, 0);
 }
 
+/* Node 2 has yet to confirm C. The resync keeps that unless node 3 is behind. */
+static void finish_unconfirmed_test(struct kunit *test)
+{
+	int behind;
+
+	for (behind = 0; behind < 2; behind++) {
+		struct fixture *f = setup(test, 0, C);
+
+		add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_SYNC_TARGET);
+		add_peer(f, 2, DRBD_D_UNKNOWN, DRBD_R_OFF);
+		add_peer(f, 3, DRBD_D_UNKNOWN, DRBD_R_OFF);
+		f->ids.slots[2].confirmed = T;
+		f->view[1].current_uuid = C;
+		f->view[1].bitmap_mask = GENMASK(3, 0);
+		f->view[1].bitmap[3] = behind ? T : 0;
+		drbd_uuid_start_target(&f->ids, &f->env, 1, 5, 0);
+		drbd_uuid_resync_finished(&f->ids, &f->env, 1, C, 5);
+		KUNIT_EXPECT_EQ(test, f->ids.slots[2].uuid, 0);
+		KUNIT_EXPECT_EQ(test, f->ids.slots[2].confirmed, behind ? 0 : T);
+	}
+}
+
 /* Node 0 is sync target of node 1; node 2 is behind, node 3 is not. */
 static void finish_target_test(struct kunit *test)
 {
@@ -603,6 +625,7 @@ static void finish_older_test(struct kunit *test)
 
 static struct kunit_case finish_cases[] = {
 	KUNIT_CASE(finish_far_nodes_test),
+	KUNIT_CASE(finish_unconfirmed_test),
 	KUNIT_CASE(finish_target_test),
 	KUNIT_CASE(finish_unreported_uuid_test),
 	KUNIT_CASE(finish_then_rotate_test),

@@ -139,6 +139,7 @@ static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 		       h->other_source != DRBD_NO_NODE;
 	h->partial = drbd_bm_partial_nodes(dev);
 	h->csums = env.csums;
+	h->diskless = drbd_uuid_diskless_peers(&env);
 	drbd_add_last_peer_uuids(dev, &env);
 	h->peer_left_behind = drbd_uuid_left_behind(&env, conn->node_id,
 						    pd->uuids.current_uuid);
@@ -249,6 +250,24 @@ void drbd_handshake_compare(struct drbd_peer_device *pd, bool attach,
 	drbd_log_uuid_decision(pd, h, &r->d);
 	kfree(h);
 	drbd_handshake_handle_notices(pd, notices | r->notices);
+}
+
+/*
+ * While its @disk attaches or detaches, a Secondary compares no UUIDs. If it
+ * connected to an older disk then, it would expose that one's UUID and give it
+ * its vote. Returns true if the connect has to wait.
+ */
+bool drbd_compare_waits(struct drbd_peer_device *pd, enum drbd_disk disk)
+{
+	struct drbd_device *dev = pd->dev;
+
+	guard(spinlock_irq)(&dev->res->st.lock);
+	return dev->res->st.s.old.role == DRBD_ROLE_SECONDARY &&
+	       disk > DRBD_D_DISKLESS && disk < DRBD_D_NEGOTIATING &&
+	       !drbd_conn_is_84(pd->conn) && pd->uuids_valid &&
+	       pd->state.disk == DRBD_D_UP_TO_DATE &&
+	       !drbd_uuid_unset(dev->uuids.exposed) &&
+	       !drbd_peer_has_uuid(&pd->uuids, dev->uuids.exposed);
 }
 
 /* Dry run of drbd_handshake_compare() for a Negotiating local disk */

@@ -601,8 +601,7 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 	case DRBD_EXPOSED_RELABEL:
 		break;
 	case DRBD_EXPOSED_ADOPT:
-		drbd_uuid_set_exposed(&dev->uuids, pd->uuids.current_uuid,
-				      st->s.old.role);
+		drbd_diskless_adopt(&dev->uuids, &pd->uuids, st->s.old.role);
 		break;
 	case DRBD_EXPOSED_RETRY:
 		pd->conn->hs.retry = true;
@@ -1032,7 +1031,8 @@ static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 	    (pd->hs.outcome == DRBD_OUTCOME_CONNECT &&
 	     (drbd_handshake_mirror_waits(pd) || drbd_uuid_revise_claim(pd))))
 		pd->hs.outcome = DRBD_OUTCOME_RETRY;
-	if (r.outcome == DRBD_OUTCOME_CONNECT && drbd_peer_primary_overtaken(pd))
+	if (r.outcome == DRBD_OUTCOME_CONNECT &&
+	    (drbd_peer_primary_overtaken(pd) || drbd_compare_waits(pd, disk)))
 		pd->hs.outcome = DRBD_OUTCOME_RETRY;
 	drbd_predict_peer_disk(pd);
 	pd->missed = DRBD_MISSED_NONE;
@@ -1225,6 +1225,7 @@ static bool drbd_peer_state_record(struct drbd_peer_device *pd,
 	rep->superseded = drbd_reported_superseded(pd, state);
 	if (rep->superseded)
 		pd->dev->seen_by_peer = pd->uuids.current_uuid;
+	drbd_flush_note_peer_disk(pd, state->disk);
 	pd->state = *state;
 	pd->quorate = state->quorum;
 	pd->last_conn = state->conn;

@@ -700,12 +700,32 @@ static bool attached_disk_may_revert(const struct drbd_handshake *h,
 		 h->disk == DRBD_D_INCONSISTENT));
 }
 
+/*
+ * If all disks were to adopt a UUID, any that lacks it proves it unused; see
+ * drbd_uuid_left_no_disk(). So neither allow-two-primaries nor a quorum that
+ * takes no majority keeps a node from reverting such a generation.
+ */
+static bool own_uuid_was_for_all(const struct drbd_handshake *h)
+{
+	return h->c.connecting && h->c.wire_protocol != 'A' &&
+	       drbd_uuid_left_no_disk(h->c.ids, h->diskless);
+}
+
+static bool peer_uuid_was_for_all(const struct drbd_handshake *h)
+{
+	return h->c.connecting && h->c.wire_protocol != 'A' &&
+	       drbd_peer_left_no_disk(h->c.view, h->diskless);
+}
+
 /* May either node revert its generation in this handshake? */
 static bool revert_allowed(const struct drbd_handshake *h, bool guarded)
 {
 	const struct drbd_uuid_compare_input *c = &h->c;
 
-	if (!guarded && (h->two_primaries || c->wire_protocol == 'A'))
+	if (!guarded && c->wire_protocol == 'A')
+		return false;
+	if (!guarded && h->two_primaries &&
+	    !own_uuid_was_for_all(h) && !peer_uuid_was_for_all(h))
 		return false;
 	if (h->sb.always || h->dry_run || c->proto < 124)
 		return false;
@@ -791,6 +811,8 @@ static bool own_disk_quorate(const struct drbd_handshake *h)
 {
 	if (h->attach)
 		return h->own_disk != DRBD_D_NEGOTIATING;
+	if (h->weak_quorum && own_uuid_was_for_all(h))
+		return false;
 	return h->sb.quorum && h->sb.quorate && h->disk != DRBD_D_OUTDATED &&
 	       !inconsistent_disk_yields(h);
 }
@@ -799,6 +821,8 @@ static bool peer_disk_quorate(const struct drbd_handshake *h)
 {
 	if (h->attach)
 		return !own_disk_quorate(h);
+	if (h->weak_quorum && peer_uuid_was_for_all(h))
+		return false;
 	return h->sb.quorum && h->sb.peer_quorate &&
 	       h->peer_disk != DRBD_D_OUTDATED;
 }
@@ -853,7 +877,7 @@ static bool revert_comes_first(const struct drbd_handshake *h,
  * nor knows it now, no write has completed in it. Its owner then returns to the
  * generation before; the bitmap covers what it has written. With protocol A
  * that undoes the writes that were still on their way, as any failover does.
- * That case, like two Primaries, requires quorum or fencing.
+ * That case, like two Primaries, normally requires quorum or fencing.
  *
  * The peer retries for a while. If quorum or fencing implies that one of two
  * generations is unused, any node retries until a third disk shows which one.
@@ -871,12 +895,19 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 	/* Our good disk would lose its data to the generation of the peer. */
 	bool took_over = drbd_strategy_is_target(r->d.strategy) &&
 			 own_data_in_use(h);
-	bool quorate = own_disk_quorate(h);
-	bool peer_quorate = peer_disk_quorate(h);
 	bool guarded = h->sb.quorum || h->stonith;
+	bool strict = !guarded && h->two_primaries;
+	bool quorate = strict ? !own_uuid_was_for_all(h) : own_disk_quorate(h);
+	bool peer_quorate = strict ? !peer_uuid_was_for_all(h) :
+				     peer_disk_quorate(h);
 	/* The test for our own generation below, from the peer's side */
 	bool peer_may_revert = !peer_quorate && !c->view->bitmap[c->ids->self];
 	bool contested = guarded && third_disk_on_both_sides(c);
+	/* Even without a guard, wait a moment for that disk after a crash. */
+	bool suspect = c->connecting && !h->defer_overdue &&
+		       (c->flags | c->view->flags) &
+		       DRBD_UUID_FLAG_CRASHED_PRIMARY &&
+		       third_disk_on_both_sides(c);
 	/* With a weak quorum, both can stay quorate; then neither goes back. */
 	bool tied = h->weak_quorum && quorate && peer_quorate;
 	bool wait = h->revert_overdue ? contested && !tied :
@@ -905,6 +936,7 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 		else
 			return;
 	} else if ((wait && (split || (took_over && !peer_quorate))) ||
+		   (split && suspect) ||
 		   (source && h->defer_resync && !h->attach)) {
 		r->notices |= DRBD_HS_MAYBE_UNUSED;
 	} else {

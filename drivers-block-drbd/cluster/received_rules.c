@@ -23,15 +23,18 @@ static bool env_has_disk(const struct drbd_uuid_env *env)
 
 /*
  * Does this Primary rotate UUIDs without storing them on its disk? A sync
- * target does too, unless the exposed UUID is that of its disk.
+ * target does too, unless the exposed UUID is that of its disk. But at the end
+ * of its resync, it may store a UUID that is only anticipated in @view.
  */
 static bool rotates_without_disk(const struct drbd_uuids *ids,
-				 const struct drbd_uuid_env *env)
+				 const struct drbd_uuid_env *env,
+				 const struct drbd_peer_uuids *view)
 {
 	return env->role == DRBD_ROLE_PRIMARY &&
 	       (env->disk == DRBD_D_DISKLESS ||
 		(env->disk < DRBD_D_UP_TO_DATE &&
-		 !drbd_uuid_equal(ids->current_uuid, ids->exposed)));
+		 (view->advanced_from ||
+		  !drbd_uuid_equal(ids->current_uuid, ids->exposed))));
 }
 
 /*
@@ -161,7 +164,7 @@ bool drbd_uuid_store(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 	 * If this packet crossed our new UUIDs on the wire, keep those in the
 	 * view, unless the peer has moved past them with another Primary.
 	 */
-	if (!unconfirmed && rotates_without_disk(ids, env) &&
+	if (!unconfirmed && rotates_without_disk(ids, env, view) &&
 	    drbd_uuid_equal(view->current_uuid, ids->exposed) &&
 	    drbd_uuid_equal(told_current, ids->exposed) &&
 	    !drbd_peer_has_uuid(got, ids->exposed) &&
@@ -643,7 +646,8 @@ static void store_peer_current(struct drbd_uuids *ids,
 	    peer->disk < DRBD_D_NEGOTIATING)
 		peer->uuids->node_mask = weak;
 	/* If this crossed our new UUID, keep that as drbd_uuid_store() does. */
-	if (!rotates_without_disk(ids, env) || !drbd_peer_is_past(peer, uuid) ||
+	if (!rotates_without_disk(ids, env, peer->uuids) ||
+	    !drbd_peer_is_past(peer, uuid) ||
 	    peer->role != DRBD_ROLE_SECONDARY || peer->disk < DRBD_D_UP_TO_DATE)
 		peer->uuids->current_uuid = uuid;
 	if (!(ids->slots[from].flags & DRBD_MDF_HAVE_BITMAP))

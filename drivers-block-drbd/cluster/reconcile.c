@@ -58,10 +58,12 @@ static bool drbd_reconcile_notify_volume(struct drbd_peer_device *pd,
 		sp->old.reconcile_owed = true;
 	/*
 	 * The last UUID of the lost node may not have reached the peer. While
-	 * we are Primary, no comparison would make up for that.
+	 * either of us is Primary, no comparison would make up for that.
 	 */
-	pass_on = env.role == DRBD_ROLE_PRIMARY && !pd->dev->generating &&
-		  env.disk == DRBD_D_UP_TO_DATE && !slot->uuid && slot->confirmed;
+	pass_on = (env.role == DRBD_ROLE_PRIMARY ||
+		   env.peer[node].role == DRBD_ROLE_PRIMARY) &&
+		  !pd->dev->generating && env.disk == DRBD_D_UP_TO_DATE &&
+		  !slot->uuid && slot->confirmed;
 	spin_unlock_irq(&res->st.lock);
 	if (owed && pass_on && !is_reply)
 		drbd_send_uuids(pd, DRBD_UUID_FLAG_NEW_DATAGEN);

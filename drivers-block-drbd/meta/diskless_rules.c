@@ -464,6 +464,27 @@ bool drbd_diskless_must_revert_uuid(const struct drbd_uuids *ids,
 }
 
 /*
+ * Expose the UUID of the peer with @view. After a start of this node, take an
+ * ancestor for the previous one, so that drbd_diskless_uuid_is_lost() applies.
+ */
+void drbd_diskless_adopt(struct drbd_uuids *ids,
+			 const struct drbd_peer_uuids *view,
+			 enum drbd_node_role role)
+{
+	u64 ancestor = view->history[0];
+	bool first = !ids->exposed;
+	int n;
+
+	for (n = 0; !ancestor && n < DRBD_NODES; n++) {
+		if (drbd_uuid_is_valid(view->bitmap[n]))
+			ancestor = view->bitmap[n];
+	}
+	drbd_uuid_set_exposed(ids, view->current_uuid, role);
+	if (first)
+		ids->last_exposed = ancestor;
+}
+
+/*
  * The exposed UUID can end up on no disk: the only disk with it is replaced, or
  * a diskless Primary fails to deliver it. This node would then refuse all disks
  * for good.

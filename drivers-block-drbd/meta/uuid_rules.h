@@ -119,6 +119,9 @@ int drbd_uuid_free_index(const struct drbd_uuids *ids);
 int drbd_uuid_vacant_index(const struct drbd_uuids *ids, u64 uuid);
 u64 drbd_uuid_fallback(const struct drbd_uuid_slot *slot);
 u64 drbd_uuid_last_confirmed(const struct drbd_uuid_slot *slot);
+bool drbd_uuid_left_no_disk(const struct drbd_uuids *ids, u64 diskless);
+bool drbd_peer_left_no_disk(const struct drbd_peer_uuids *view, u64 diskless);
+u64 drbd_uuid_diskless_peers(const struct drbd_uuid_env *env);
 u64 drbd_uuid_save_in_slots(struct drbd_uuids *ids,
 			    const struct drbd_uuid_env *env, u64 weak,
 			    u64 dagtag, u64 fresh);
@@ -201,6 +204,9 @@ bool drbd_diskless_must_revert_uuid(const struct drbd_uuids *ids,
 				    const struct drbd_peer_uuids *view,
 				    int peer,
 				    const struct drbd_exposed_uuid *exposed);
+void drbd_diskless_adopt(struct drbd_uuids *ids,
+			 const struct drbd_peer_uuids *view,
+			 enum drbd_node_role role);
 bool drbd_diskless_uuid_is_lost(const struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, int from);
 void drbd_diskless_revert(struct drbd_uuids *ids,

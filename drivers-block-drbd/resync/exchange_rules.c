@@ -482,6 +482,22 @@ static void anticipate_bitmap_uuids(const struct drbd_uuid_env *env,
 	}
 }
 
+/*
+ * May a sync target still assume that peers have yet to confirm its UUID? The
+ * source may have got confirmations that it has missed. That is harmless if no
+ * disk has an older generation, from which such a peer could be replaced.
+ */
+static bool keeps_unconfirmed(const struct drbd_uuids *ids,
+			      const struct drbd_uuid_env *env,
+			      const struct drbd_peer_uuids *view)
+{
+	u64 diskless = drbd_uuid_diskless_peers(env);
+
+	return drbd_uuid_equal(ids->current_uuid, view->current_uuid) &&
+	       drbd_uuid_left_no_disk(ids, diskless) &&
+	       drbd_peer_left_no_disk(view, diskless);
+}
+
 /**
  * drbd_uuid_resync_finished() - adopt the source's UUIDs after a resync
  * @ids: the UUID set
@@ -504,6 +520,7 @@ u64 drbd_uuid_resync_finished(struct drbd_uuids *ids,
 	u64 outdated = 0;
 	u64 old = ids->current_uuid;
 	bool same = drbd_uuid_equal(start, view->current_uuid);
+	bool keep = keeps_unconfirmed(ids, env, view);
 	int n;
 
 	anticipate_bitmap_uuids(env, view);
@@ -517,6 +534,7 @@ u64 drbd_uuid_resync_finished(struct drbd_uuids *ids,
 			behind |= drbd_node_mask(n);
 	}
 	for (n = 0; n < DRBD_NODES; n++) {
+		u64 confirmed = drbd_uuid_last_confirmed(&ids->slots[n]);
 		u64 own = ids->slots[n].uuid ?: old;
 
 		if (n == ids->self)
@@ -531,6 +549,8 @@ u64 drbd_uuid_resync_finished(struct drbd_uuids *ids,
 		}
 		if (!(behind & drbd_node_mask(n))) {
 			drbd_uuid_replace_slot(ids, n, 0, dagtag);
+			if (keep && !peer_has_generation(&env->peer[n], old))
+				ids->slots[n].confirmed = confirmed;
 			continue;
 		}
 		/*

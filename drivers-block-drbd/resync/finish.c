@@ -841,6 +841,29 @@ bool drbd_flush_peer_reached(struct drbd_peer_device *pd,
 	return true;
 }
 
+/*
+ * The peer reports @disk. If it leaves Outdated while it is stable, it was weak,
+ * and has seen the Primary's demotion before us. A round that starts before we
+ * do must not wait for it, as it gets no P_FLUSH_FORWARD.
+ */
+void drbd_flush_note_peer_disk(struct drbd_peer_device *pd, enum drbd_disk disk)
+{
+	struct drbd_peer_device *other;
+	int node;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	if (pd->state.disk != DRBD_D_OUTDATED || disk != DRBD_D_UP_TO_DATE ||
+	    pd->state.role != DRBD_ROLE_SECONDARY ||
+	    !(pd->uuids.flags & DRBD_UUID_FLAG_STABLE))
+		return;
+	for (node = 0; node < DRBD_NODES; node++) {
+		other = drbd_device_peer(pd->dev, node);
+		if (other && other->state.role == DRBD_ROLE_PRIMARY)
+			other->uuids.node_mask |= drbd_node_mask(pd->conn->node_id);
+	}
+}
+
 /* @pd has lost @primary and accounted for its writes. */
 void drbd_flush_source_lost_primary(struct drbd_peer_device *pd, int primary)
 {

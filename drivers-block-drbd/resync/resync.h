@@ -106,6 +106,7 @@ void drbd_flush_effect(struct drbd_resource *res, const struct drbd_effect *e);
 bool drbd_flush_peer_reached(struct drbd_peer_device *pd,
 			     const struct drbd_uuid_env *env,
 			     unsigned long primaries);
+void drbd_flush_note_peer_disk(struct drbd_peer_device *pd, enum drbd_disk disk);
 void drbd_flush_source_lost_primary(struct drbd_peer_device *pd, int primary);
 void drbd_flush_send(struct drbd_resource *res);
 void drbd_flush_send_round(struct drbd_device *dev);

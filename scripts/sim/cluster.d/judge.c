@@ -20,6 +20,7 @@ static u32 unsent_uuid;		/* Primaries that crashed, even if idle, with a stored 
 static bool in_minority[VOLUMES];	/* nodes have voted for a write that they did not store, and at most half of the disks have it */
 static bool used_in_minority[VOLUMES];	/* likewise for any request, completed or not, which is enough to start a generation */
 static bool forked[VOLUMES];	/* a stale node has started a generation too; only a split brain is excused by that */
+static u32 cut_off[VOLUMES];	/* nodes that a Primary is going to leave behind, as it was writing when their link failed */
 static const char *unguarded;	/* why quorum or fencing cannot keep an old node from taking over any more */
 
 /* A clock that orders all that the judge sees, even within one instant. */
@@ -397,6 +398,23 @@ static void check_tracked(const struct io *w)
 	}
 }
 
+/* Is the disk of @n a resync target, or Behind, of one that was outdated by a command or has failed on a Primary? */
+static bool source_gave_way(const struct node *n, int vol)
+{
+	for_each_id(peer, n->view.connected) {
+		enum drbd_repl repl = n->view.vol[vol].repl[peer];
+		const struct node *m = world.node[peer];
+		const struct replica *r = &m->vol[vol];
+
+		if (repl != DRBD_R_WF_BITMAP_T && repl != DRBD_R_SYNC_TARGET && repl != DRBD_R_BEHIND)
+			continue;
+		if (r->outdated ? m->view.vol[vol].disk == DRBD_D_OUTDATED :
+		    m->view.primary && r->io_error && (r->faulty || m->view.vol[vol].disk <= DRBD_D_FAILED))
+			return true;
+	}
+	return false;
+}
+
 static void track_last_good(struct node *n, int vol)
 {
 	struct replica *r = &n->vol[vol];
@@ -415,7 +433,7 @@ static void track_last_good(struct node *n, int vol)
 		r->good_uuid = current_uuid_of(n, vol);
 		r->lost_track = false;
 	} else {
-		r->lost_track |= !n->life || blank & ~r->blank;
+		r->lost_track |= !n->life || blank & ~r->blank || source_gave_way(n, vol);
 	}
 	r->blank = blank;
 }
@@ -490,6 +508,7 @@ static void expire_excuses(void)
 	for_each_volume(v)
 		diverged[v] = forked[v] = false;
 	memset(raised, 0, sizeof(raised));
+	memset(cut_off, 0, sizeof(cut_off));
 	new_generation_lost = false;
 	unsent_uuid = 0;
 	unguarded = NULL;
@@ -719,6 +738,17 @@ void judge_invalidated_peer(struct node *n, int vol, int peer)
 	track_who_is_behind(vol);
 }
 
+/* "A Primary that is cut off within a second of a write starts a generation when it notices that", even if another has taken over. */
+void judge_link_fails(int a, int b)
+{
+	for_each_io(w) {
+		const struct node *n = w->life->node;
+
+		if (w->kind != IO_READ && !writer_gone(w) && (n->id == a || n->id == b) && (!w->end || w->start_time + SEC > sim_now()))
+			cut_off[w->vol] |= (1U << a | 1U << b) & ~ID(n);
+	}
+}
+
 /* An 8.4 peer may have agreed before the link failed; see "Peers that run DRBD 8.4" in guarantees.rst. */
 void judge_detach_ended(struct node *n, int vol)
 {
@@ -943,6 +973,14 @@ static bool may_be_stale(const struct io *io)
 	return diverged[io->vol] || (stale(io->life->node, io->vol) && (!guarded() || loss_unnoticed_by(io->life->node)));
 }
 
+static bool other_primary_exists(const struct node *n)
+{
+	for_each_member(m)
+		if (m != n && m->view.primary && !(n->view.connected & ID(m)))
+			return true;
+	return false;
+}
+
 /* Any request on a Primary, even a read, starts a generation of its own. */
 static void note_use(const struct io *io)
 {
@@ -952,6 +990,7 @@ static void note_use(const struct io *io)
 	if (io->read_only && !(n->view.primary && io->tenure == io->life->tenure))
 		return;
 	forked[io->vol] |= used_in_minority[io->vol] && stale(n, io->vol);
+	forked[io->vol] |= !guarded() && cut_off[io->vol] & good_disks_of(n, io->vol) && other_primary_exists(n);
 	for_each_id(peer, world.res_opts.quorum && n->view.vol[io->vol].quorum ? n->view.connected : 0)
 		if (!no_disk(world.node[peer], io->vol) && !replicates_to(n, io->vol, peer))
 			used_in_minority[io->vol] |= !majority_of_disks(io->vol, good_disks_of(n, io->vol));
@@ -1129,6 +1168,9 @@ static void check_not_merged(const struct io *w)
 	bool back = false;
 
 	if (!w->missed || !must_survive(w) || world.ruined)
+		return;
+	/* Zeroes carry no stamp, so never_arrived() cannot tell whether protocol A has lost them. */
+	if (w->kind == IO_ZERO && PROTOCOL == DRBD_PROTOCOL_A)
 		return;
 	for_each_member(n)
 		back |= !no_disk(n, w->vol) && w->missed->excuse == forced_away && has(n, w->missed) &&

@@ -227,6 +227,8 @@ void net_block(int from, int to, bool block)
 {
 	struct socket_end *out = end_of(world.node[from], to), *in = end_of(world.node[to], from);
 
+	if (block && out && !blocked[from][to])
+		judge_link_fails(from, to);
 	blocked[from][to] = block;
 	for (int s = 0; s < DRBD_STREAMS; s++) {
 		if (out)
@@ -264,6 +266,7 @@ void net_reset(struct life *life, int peer)
 	if (!end || end->reset)
 		return;
 	end->reset = true;
+	judge_link_fails(life->node->id, peer);
 	for (int s = 0; s < DRBD_STREAMS; s++) {
 		pipe_truncate(&end->out[s], blocked[life->node->id][peer] ||
 					    stalled_until[life->node->id][peer][s] > sim_now());

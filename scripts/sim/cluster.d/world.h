@@ -82,7 +82,7 @@ struct replica {
 	bool behind;			/* a Primary has written without it */
 	bool catching_up;		/* only its link to a current disk of another generation keeps it from being @behind */
 	bool verify_found;		/* something, by a read error; the bits are for the operator */
-	bool lost_track;		/* since @last_good, the resource was restarted, or a disk was replaced or forgotten */
+	bool lost_track;		/* since @last_good, the resource was restarted, a disk was replaced, or see source_gave_way() */
 	u32 blank;			/* peers that have been connected with new metadata ever since @last_good */
 	u64 last_good, good_uuid;	/* the last moment at which it was at least Consistent, and its current UUID then */
 	u64 hit;			/* moment of the last fault or crash */
@@ -392,6 +392,7 @@ void judge_each_side_equal(void);
 bool judge_set_aside(struct node *n, int vol);
 void judge_state_change(struct node *n, const struct drbd_state_vector *s);
 void judge_invalidated_peer(struct node *n, int vol, int peer);
+void judge_link_fails(int a, int b);
 void judge_detach_ended(struct node *n, int vol);
 void judge_split_brain(struct node *n, int peer, bool by_policy);
 bool judge_is_stale(const struct node *n);
