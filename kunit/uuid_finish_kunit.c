@@ -119,7 +119,6 @@ static void finish_unconfirmed_test(struct kunit *test)
 		add_peer(f, 3, DRBD_D_UNKNOWN, DRBD_R_OFF);
 		f->ids.slots[2].confirmed = T;
 		f->view[1].current_uuid = C;
-		f->view[1].bitmap_mask = GENMASK(3, 0);
 		f->view[1].bitmap[3] = behind ? T : 0;
 		drbd_uuid_start_target(&f->ids, &f->env, 1, 5, 0);
 		drbd_uuid_resync_finished(&f->ids, &f->env, 1, C, 5);

@@ -530,8 +530,8 @@ static void handshake_weak_quorum_policy_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, r.notices, SB_NOTICE);
 }
 
-/* A weak quorum or a second Primary only pins a UUID that left a disk behind. */
-static void handshake_uuid_for_all_test(struct kunit *test)
+/* A weak quorum or a second Primary only prevents a revert with a third disk. */
+static void handshake_two_disks_test(struct kunit *test)
 {
 	static const struct hs_row row = { "", "C=a H=c", "C=b B=c", .proto = 124 };
 	struct drbd_handshake_result r;
@@ -548,14 +548,13 @@ static void handshake_uuid_for_all_test(struct kunit *test)
 		h->sb.quorate = weak;
 		h->sb.peer_quorate = weak;
 		drbd_uuid_handshake(h, &r);
+		KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_NONE);
+		h->two_disks = true;
+		drbd_uuid_handshake(h, &r);
 		KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_REVERT_SELF);
-		ids->slots[7].flags = DRBD_MDF_NODE_EXISTS;
-		ids->slots[7].uuid = ids->history[0];
+		h->c.wire_protocol = 'A';
 		drbd_uuid_handshake(h, &r);
 		KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_NONE);
-		h->diskless = BIT(7);
-		drbd_uuid_handshake(h, &r);
-		KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_REVERT_SELF);
 	}
 }
 
@@ -1430,7 +1429,7 @@ static struct kunit_case handshake_cases[] = {
 	KUNIT_CASE(handshake_unused_wait_test),
 	KUNIT_CASE(handshake_weak_quorum_wait_test),
 	KUNIT_CASE(handshake_weak_quorum_policy_test),
-	KUNIT_CASE(handshake_uuid_for_all_test),
+	KUNIT_CASE(handshake_two_disks_test),
 	KUNIT_CASE(handshake_revert_two_test),
 	KUNIT_CASE(handshake_revert_history_test),
 	KUNIT_CASE(handshake_fenced_unused_test),

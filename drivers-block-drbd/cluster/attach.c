@@ -18,6 +18,7 @@
 #include "../io/io.h"
 #include "../meta/meta.h"
 #include "../meta/size_rules.h"
+#include "../resync/exchange_rules.h"
 #include "../resync/resync.h"
 #include "../state/log.h"
 #include "../state/quorum_rules.h"
@@ -294,7 +295,8 @@ static void drbd_derive_v08_flags(struct drbd_resource *res, struct drbd_sb *sb)
 
 /*
  * A write that has timed out may still have stored the UUID that
- * drbd_new_uuid_revert() gave up. No data was written in that generation.
+ * drbd_new_uuid_revert() gave up. No write has completed in that generation,
+ * nor in one that drbd_exposed_go_back() gave up.
  */
 static void drbd_attach_revert_uuid(struct drbd_device *dev, struct drbd_sb *sb)
 {
@@ -744,6 +746,35 @@ static noinline_for_stack bool drbd_attach_left_behind(struct drbd_device *dev)
 				     dev->uuids.current_uuid);
 }
 
+/*
+ * Mask of the peers whose disks may be newer. The old disk must not keep quorum
+ * if one of them is lost before the two are compared.
+ */
+static noinline_for_stack u64 drbd_attach_newer_peers(struct drbd_device *dev)
+{
+	struct drbd_uuid_env env;
+	u64 newer = 0;
+	int n;
+
+	drbd_volume_uuid_env(dev, &env);
+	if (!dev->res->st.s.quorum_on || env.role != DRBD_ROLE_SECONDARY)
+		return 0;
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *peer = &env.peer[n];
+
+		if (!drbd_uuid_connected(peer) || !peer->uuids ||
+		    peer->disk < DRBD_D_INCONSISTENT)
+			continue;
+		/* It may give up a UUID that was meant for this disk too. */
+		if (peer->disk == DRBD_D_INCONSISTENT &&
+		    !peer->uuids->bitmap[dev->res->node_id])
+			continue;
+		if (drbd_uuid_is_behind(&dev->uuids, peer->uuids->current_uuid))
+			newer |= drbd_node_mask(n);
+	}
+	return newer;
+}
+
 static void drbd_attach_modify(struct drbd_resource *res,
 			       struct drbd_local_change *own, bool apply)
 {
@@ -755,9 +786,13 @@ static void drbd_attach_modify(struct drbd_resource *res,
 		return;
 	if (drbd_attach_left_behind(dev))
 		res->st.s.dev[d].outdate_missed = true;
+	res->st.s.dev[d].newer_at_attach = drbd_attach_newer_peers(dev);
 	res->st.s.dev[d].new.disk = DRBD_D_NEGOTIATING;
-	for (c = 0; c < res->st.s.nconn; c++)
-		drbd_states_restore_outdated(&res->st, d, c);
+	for (c = 0; c < res->st.s.nconn; c++) {
+		/* The peer may have recovered while this disk was detached. */
+		if (!drbd_state_pd(&res->st.s, d, c)->disk_seen)
+			drbd_states_restore_outdated(&res->st, d, c);
+	}
 	/* Only a Primary with access to data reports weak nodes. */
 	dev->no_primary_data = res->cluster.tp.state == DRBD_TWOPC_APPLYING &&
 			       !res->cluster.tp.reply.weak_nodes;

@@ -139,7 +139,8 @@ static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 		       h->other_source != DRBD_NO_NODE;
 	h->partial = drbd_bm_partial_nodes(dev);
 	h->csums = env.csums;
-	h->diskless = drbd_uuid_diskless_peers(&env);
+	h->two_disks = drbd_uuid_other_disks(&dev->uuids, &env) ==
+		       drbd_node_mask(conn->node_id);
 	drbd_add_last_peer_uuids(dev, &env);
 	h->peer_left_behind = drbd_uuid_left_behind(&env, conn->node_id,
 						    pd->uuids.current_uuid);

@@ -217,14 +217,18 @@ static void drbd_state_refresh_inputs(struct drbd_states *st)
 	}
 }
 
-/* A node without a disk is represented by its exposed UUID. */
+/*
+ * A node without a disk is represented by its exposed UUID. It sends no
+ * history, so if we have no disk either, any other UUID may be newer.
+ */
 static bool drbd_voter_may_be_newer(const struct drbd_peer_device *pd,
 				    const struct drbd_state_dev *sd,
 				    const struct drbd_state_pd *sp)
 {
 	if (sd->new.disk <= DRBD_D_ATTACHING)
 		return !drbd_uuid_equal(sp->current_uuid, sd->exposed_uuid) &&
-		       drbd_peer_has_uuid(&pd->uuids, sd->exposed_uuid);
+		       (sp->new.disk <= DRBD_D_NEGOTIATING ||
+			drbd_peer_has_uuid(&pd->uuids, sd->exposed_uuid));
 	return sp->new.disk <= DRBD_D_NEGOTIATING &&
 	       (!sp->current_uuid ||
 		drbd_uuid_is_behind(&pd->dev->uuids, sp->current_uuid));
@@ -278,6 +282,9 @@ static void drbd_state_compute_quorum(struct drbd_states *st, unsigned int d,
 		.old_disk = sd->old.disk,
 		.intentional_diskless = dev && dev->conf.intentional_diskless,
 		.had_quorum = sd->old.have_quorum,
+		.exposes_other = dev && !dev->exposed.proven &&
+			sd->exposed_uuid &&
+			!drbd_uuid_equal(sd->exposed_uuid, sd->current_uuid),
 		.forced = flags & DRBD_CHG_FORCE_QUORUM,
 		.members = st->s.new.members,
 		.redundancy_of = sd->old.redundancy_of,
@@ -380,7 +387,10 @@ static void drbd_state_published(struct drbd_states *st)
 		dev->io.valid = false;
 		WRITE_ONCE(dev->direct_reads, false);
 		dev->was_attached |= sd->old.disk >= DRBD_D_INCONSISTENT;
-		dev->exposed.had_quorum |= st->s.quorum_on && sd->old.quorum;
+		if (sd->old.disk >= DRBD_D_CONSISTENT ||
+		    (st->s.quorum_on && sd->old.quorum &&
+		     drbd_state_has_good_data(&st->s, d, DRBD_OLD)))
+			dev->exposed.proven = true;
 		if (sd->old.disk > DRBD_D_OUTDATED ||
 		    st->s.old.role == DRBD_ROLE_PRIMARY)
 			dev->discarded_for = 0;

@@ -557,7 +557,7 @@ bool drbd_exposed_revert(struct drbd_peer_device *pd, struct drbd_uuid_env *env)
 					     &dev->exposed, env->role))
 			uuid = peer->uuids->current_uuid;
 	}
-	drbd_diskless_revert(&dev->uuids, &dev->exposed, uuid, env->role);
+	drbd_exposed_go_back(dev, uuid);
 	return true;
 }
 

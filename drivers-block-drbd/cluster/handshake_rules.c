@@ -701,20 +701,13 @@ static bool attached_disk_may_revert(const struct drbd_handshake *h,
 }
 
 /*
- * If all disks were to adopt a UUID, any that lacks it proves it unused; see
- * drbd_uuid_left_no_disk(). So neither allow-two-primaries nor a quorum that
- * takes no majority keeps a node from reverting such a generation.
+ * A peer that lacks a UUID may have had it, if its disk was replaced and then
+ * resynced from an older one. Without a third disk, that cannot be. So neither
+ * allow-two-primaries nor a quorum that takes no majority prevents a revert.
  */
-static bool own_uuid_was_for_all(const struct drbd_handshake *h)
+static bool missing_uuid_is_proof(const struct drbd_handshake *h)
 {
-	return h->c.connecting && h->c.wire_protocol != 'A' &&
-	       drbd_uuid_left_no_disk(h->c.ids, h->diskless);
-}
-
-static bool peer_uuid_was_for_all(const struct drbd_handshake *h)
-{
-	return h->c.connecting && h->c.wire_protocol != 'A' &&
-	       drbd_peer_left_no_disk(h->c.view, h->diskless);
+	return h->two_disks && h->c.connecting && h->c.wire_protocol != 'A';
 }
 
 /* May either node revert its generation in this handshake? */
@@ -722,10 +715,8 @@ static bool revert_allowed(const struct drbd_handshake *h, bool guarded)
 {
 	const struct drbd_uuid_compare_input *c = &h->c;
 
-	if (!guarded && c->wire_protocol == 'A')
-		return false;
-	if (!guarded && h->two_primaries &&
-	    !own_uuid_was_for_all(h) && !peer_uuid_was_for_all(h))
+	if (!guarded && (h->two_primaries || c->wire_protocol == 'A') &&
+	    !missing_uuid_is_proof(h))
 		return false;
 	if (h->sb.always || h->dry_run || c->proto < 124)
 		return false;
@@ -811,8 +802,6 @@ static bool own_disk_quorate(const struct drbd_handshake *h)
 {
 	if (h->attach)
 		return h->own_disk != DRBD_D_NEGOTIATING;
-	if (h->weak_quorum && own_uuid_was_for_all(h))
-		return false;
 	return h->sb.quorum && h->sb.quorate && h->disk != DRBD_D_OUTDATED &&
 	       !inconsistent_disk_yields(h);
 }
@@ -821,8 +810,6 @@ static bool peer_disk_quorate(const struct drbd_handshake *h)
 {
 	if (h->attach)
 		return !own_disk_quorate(h);
-	if (h->weak_quorum && peer_uuid_was_for_all(h))
-		return false;
 	return h->sb.quorum && h->sb.peer_quorate &&
 	       h->peer_disk != DRBD_D_OUTDATED;
 }
@@ -895,11 +882,10 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 	/* Our good disk would lose its data to the generation of the peer. */
 	bool took_over = drbd_strategy_is_target(r->d.strategy) &&
 			 own_data_in_use(h);
+	bool pinned = !h->weak_quorum || !missing_uuid_is_proof(h);
+	bool quorate = pinned && own_disk_quorate(h);
+	bool peer_quorate = pinned && peer_disk_quorate(h);
 	bool guarded = h->sb.quorum || h->stonith;
-	bool strict = !guarded && h->two_primaries;
-	bool quorate = strict ? !own_uuid_was_for_all(h) : own_disk_quorate(h);
-	bool peer_quorate = strict ? !peer_uuid_was_for_all(h) :
-				     peer_disk_quorate(h);
 	/* The test for our own generation below, from the peer's side */
 	bool peer_may_revert = !peer_quorate && !c->view->bitmap[c->ids->self];
 	bool contested = guarded && third_disk_on_both_sides(c);

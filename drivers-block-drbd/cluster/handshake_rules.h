@@ -63,7 +63,7 @@ struct drbd_handshake {
 	int other_source;		/* third node we resync from, if any */
 	bool is_source;			/* of any resync, or about to be */
 	bool is_target;			/* likewise */
-	u64 diskless;			/* peers configured without a disk */
+	bool two_disks;			/* no third node may have a disk */
 	u64 partial;			/* nodes whose bitmaps are incomplete */
 	bool csums;	/* some connection has csums-alg; see slots_to_inherit() */
 };

@@ -236,6 +236,29 @@ static noinline_for_stack bool drbd_recovery_due(struct drbd_device *dev)
 }
 
 /*
+ * Expose the older @uuid. If the detached disk of a Primary has an unused
+ * generation, it has to go back too, or the next one would diverge from it; see
+ * drbd_attach_revert_uuid().
+ */
+void drbd_exposed_go_back(struct drbd_device *dev, u64 uuid)
+{
+	enum drbd_node_role role = dev->res->st.s.old.role;
+	struct drbd_state_dev *sd = drbd_req_state(dev);
+	struct drbd_uuids *ids = &dev->uuids;
+
+	if (sd && role == DRBD_ROLE_PRIMARY && drbd_uuid_known(ids, uuid) &&
+	    !drbd_uuid_equal(uuid, ids->current_uuid) &&
+	    drbd_diskless_unused_since(ids, &dev->exposed, ids->current_uuid)) {
+		dev->reverted = ids->current_uuid;
+		dev->reverted_to = uuid;
+		/* That disk must not pass for having the next write. */
+		sd->old.want_new_uuid = true;
+		sd->new.want_new_uuid = true;
+	}
+	drbd_diskless_revert(ids, &dev->exposed, uuid, role);
+}
+
+/*
  * Is this volume without data, and may a connection be dropped to get it? Not
  * if that could fail the requests of another volume, which still works.
  */

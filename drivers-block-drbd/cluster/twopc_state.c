@@ -292,6 +292,20 @@ static bool twopc_verify_too_early(struct drbd_resource *res,
 	return false;
 }
 
+/*
+ * @initiator may get promoted although no COMMIT reaches us. Its writes do not
+ * wait for a node without a disk, so it need not notice that, and fence us.
+ */
+static void twopc_note_promotion(struct drbd_resource *res, int initiator)
+{
+	struct drbd_state_vector *s = &res->st.s;
+	unsigned int d;
+
+	res->cluster.unseen_primaries |= drbd_node_mask(initiator);
+	for (d = 0; d < s->ndev; d++)
+		s->dev[d].outdate_missed |= drbd_state_escapes_fencing(s, d);
+}
+
 enum drbd_rv drbd_twopc_check_remote(struct drbd_resource *res,
 				     const struct drbd_twopc_msg *msg)
 {
@@ -314,10 +328,9 @@ enum drbd_rv drbd_twopc_check_remote(struct drbd_resource *res,
 	if (rv < DRBD_SS_SUCCESS && !twopc_is_repeated_connect(res, msg) &&
 	    __ratelimit(&declined))
 		drbd_log_change_failed(&chg, rv, DRBD_NO_NODE);
-	/* The initiator may get promoted although no COMMIT reaches us. */
 	if (rv >= DRBD_SS_SUCCESS &&
 	    drbd_twopc_role_value(msg) == DRBD_ROLE_PRIMARY)
-		res->cluster.unseen_primaries |= drbd_node_mask(msg->initiator);
+		twopc_note_promotion(res, msg->initiator);
 	drbd_change_cancel(&chg);
 	return rv == DRBD_SS_NOTHING_TO_DO ? DRBD_SS_SUCCESS : rv;
 }

@@ -347,9 +347,8 @@ drbd_trust_peers_again(struct drbd_peer_device *pd, bool exposed)
 	u64 same = 0, stale = 0;
 
 	drbd_volume_uuid_env(dev, &env);
-	if (env.role == DRBD_ROLE_PRIMARY ?
-	    env.disk >= DRBD_D_NEGOTIATING || drbd_io_state(dev)->accessible :
-	    env.disk != DRBD_D_DISKLESS)
+	if (env.disk >= DRBD_D_NEGOTIATING ||
+	    (env.role == DRBD_ROLE_PRIMARY && drbd_io_state(dev)->accessible))
 		return 0;
 	exposed = exposed || drbd_exposed_revert_any(pd, &env);
 	if (!exposed && env.role == DRBD_ROLE_PRIMARY)

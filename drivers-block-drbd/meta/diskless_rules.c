@@ -384,6 +384,16 @@ static bool exposed_is_unused(const struct drbd_uuids *ids,
 	       (!exposed->unacked || role != DRBD_ROLE_PRIMARY);
 }
 
+/* Is @uuid exposed, or has this Primary only started unused ones since? */
+bool drbd_diskless_unused_since(const struct drbd_uuids *ids,
+				const struct drbd_exposed_uuid *exposed,
+				u64 uuid)
+{
+	return drbd_uuid_equal(ids->exposed, uuid) ||
+	       (exposed_is_unused(ids, exposed, DRBD_ROLE_PRIMARY) &&
+		drbd_uuid_equal(exposed->last_used, uuid));
+}
+
 /* This node's last UUID has no writes, and the peer continued without it. */
 static bool unused_uuid_superseded(const struct drbd_uuids *ids,
 				   const struct drbd_peer_uuids *view,

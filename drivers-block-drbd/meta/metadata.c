@@ -131,7 +131,7 @@ void drbd_volume_refresh_uuids(struct drbd_device *dev, unsigned int d)
 {
 	struct drbd_state_vector *s = &dev->res->st.s;
 	bool client = s->old.role == DRBD_ROLE_SECONDARY &&
-		      s->dev[d].old.disk == DRBD_D_DISKLESS;
+		      s->dev[d].old.disk < DRBD_D_NEGOTIATING;
 	struct drbd_uuid_env env;
 	unsigned int c;
 
@@ -369,6 +369,10 @@ void drbd_device_state_changed(struct drbd_device *dev)
 		dev->was_up_to_date = true;
 	else if (s->dev[d].old.disk < DRBD_D_INCONSISTENT)
 		dev->was_up_to_date = false;
+	/* The disk has that generation after all, as by a resync. */
+	if (s->dev[d].old.disk >= DRBD_D_INCONSISTENT &&
+	    drbd_uuid_equal(dev->uuids.current_uuid, dev->reverted))
+		dev->reverted_to = 0;
 	if (s->dev[d].old.disk == DRBD_D_UP_TO_DATE)
 		dev->sources = 0;
 	if (s->dev[d].old.disk != DRBD_D_INCONSISTENT)

@@ -292,50 +292,16 @@ u64 drbd_uuid_last_confirmed(const struct drbd_uuid_slot *slot)
 	return slot->uuid ? slot->fallback : slot->confirmed;
 }
 
-/*
- * Were all disks to adopt the current UUID? Then no disk can lack it once a
- * write has completed in that generation, not even one that has been replaced
- * since, as all its possible sources have it too. @diskless is the mask of the
- * peers that are configured without a disk.
- */
-bool drbd_uuid_left_no_disk(const struct drbd_uuids *ids, u64 diskless)
-{
-	int n;
-
-	for (n = 0; n < DRBD_NODES; n++) {
-		const struct drbd_uuid_slot *slot = &ids->slots[n];
-
-		/* The start of a resync fills the slots of all absent peers. */
-		if (slot->flags & SLOT_IN_USE && slot->uuid &&
-		    !(diskless & drbd_node_mask(n)) &&
-		    !drbd_uuid_equal(slot->uuid, ids->current_uuid))
-			return false;
-	}
-	return true;
-}
-
-/* Like drbd_uuid_left_no_disk(), for the UUIDs of a peer */
-bool drbd_peer_left_no_disk(const struct drbd_peer_uuids *view, u64 diskless)
-{
-	u64 disks = drbd_peer_listed_nodes(view) & ~diskless;
-	int n;
-
-	for (n = 0; n < DRBD_NODES; n++) {
-		if (disks & drbd_node_mask(n) && view->bitmap[n] &&
-		    !drbd_uuid_equal(view->bitmap[n], view->current_uuid))
-			return false;
-	}
-	return true;
-}
-
-/* Mask of the peers that are configured without a disk */
-u64 drbd_uuid_diskless_peers(const struct drbd_uuid_env *env)
+/* Mask of the other nodes that may have a disk; a far node always may. */
+u64 drbd_uuid_other_disks(const struct drbd_uuids *ids,
+			  const struct drbd_uuid_env *env)
 {
 	u64 mask = 0;
 	int n;
 
 	for (n = 0; n < DRBD_NODES; n++) {
-		if (env->peer[n].no_bitmap)
+		if (n != ids->self && ids->slots[n].flags & SLOT_IN_USE &&
+		    !env->peer[n].no_bitmap)
 			mask |= drbd_node_mask(n);
 	}
 	return mask;

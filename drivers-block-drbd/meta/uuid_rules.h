@@ -119,9 +119,8 @@ int drbd_uuid_free_index(const struct drbd_uuids *ids);
 int drbd_uuid_vacant_index(const struct drbd_uuids *ids, u64 uuid);
 u64 drbd_uuid_fallback(const struct drbd_uuid_slot *slot);
 u64 drbd_uuid_last_confirmed(const struct drbd_uuid_slot *slot);
-bool drbd_uuid_left_no_disk(const struct drbd_uuids *ids, u64 diskless);
-bool drbd_peer_left_no_disk(const struct drbd_peer_uuids *view, u64 diskless);
-u64 drbd_uuid_diskless_peers(const struct drbd_uuid_env *env);
+u64 drbd_uuid_other_disks(const struct drbd_uuids *ids,
+			  const struct drbd_uuid_env *env);
 u64 drbd_uuid_save_in_slots(struct drbd_uuids *ids,
 			    const struct drbd_uuid_env *env, u64 weak,
 			    u64 dagtag, u64 fresh);
@@ -228,6 +227,9 @@ bool drbd_diskless_check_sent(struct drbd_exposed_uuid *exposed, int peer,
 void drbd_uuid_announced(struct drbd_uuids *ids,
 			 const struct drbd_uuid_env *env, int from, u64 uuid);
 void drbd_exposed_use_earlier(struct drbd_exposed_uuid *exposed, u64 uuid);
+bool drbd_diskless_unused_since(const struct drbd_uuids *ids,
+				const struct drbd_exposed_uuid *exposed,
+				u64 uuid);
 bool drbd_diskless_peer_ahead(const struct drbd_uuids *ids,
 			      const struct drbd_peer_uuids *view,
 			      const struct drbd_exposed_uuid *exposed);

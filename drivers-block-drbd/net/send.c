@@ -713,11 +713,11 @@ drbd_uuids_prepare_send(struct drbd_peer_device *pd, u64 flags,
 							       &dev->exposed,
 							       node);
 		/*
-		 * A voter that started without its disk has only copied this
+		 * A voter that started without a good disk has only copied this
 		 * UUID from a peer, which may be stale; see drbd_quorum_count().
 		 */
-		if (dev->res->st.s.quorum_on && !dev->exposed.had_quorum &&
-		    !dev->conf.intentional_diskless && !dev->was_attached &&
+		if (dev->res->st.s.quorum_on && !dev->exposed.proven &&
+		    !dev->conf.intentional_diskless &&
 		    env.role == DRBD_ROLE_SECONDARY)
 			out->current_uuid = 0;
 		out->node_mask = drbd_uuid_weak_nodes(&env, dev->res->node_id);

@@ -491,11 +491,19 @@ static bool keeps_unconfirmed(const struct drbd_uuids *ids,
 			      const struct drbd_uuid_env *env,
 			      const struct drbd_peer_uuids *view)
 {
-	u64 diskless = drbd_uuid_diskless_peers(env);
+	u64 disks = drbd_uuid_other_disks(ids, env);
+	u64 uuid = ids->current_uuid;
+	int n;
 
-	return drbd_uuid_equal(ids->current_uuid, view->current_uuid) &&
-	       drbd_uuid_left_no_disk(ids, diskless) &&
-	       drbd_peer_left_no_disk(view, diskless);
+	/* The start of a resync sets the slots of absent peers to @uuid. */
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (!(disks & drbd_node_mask(n)))
+			continue;
+		if (!drbd_uuid_equal(ids->slots[n].uuid ?: uuid, uuid) ||
+		    !drbd_uuid_equal(view->bitmap[n] ?: uuid, uuid))
+			return false;
+	}
+	return drbd_uuid_equal(view->current_uuid, uuid);
 }
 
 /**

@@ -101,8 +101,8 @@ u32 drbd_resync_plan_tick(struct drbd_resync_plan *plan,
 	return min(request, conf->c_max_rate / (TICKS_PER_SECOND / 2));
 }
 
-/* In sectors; one request of the largest size */
-#define WINDOW_MIN	(DRBD_RESYNC_MAX_SIZE >> DRBD_SECTOR_SHIFT)
+/* In sectors: 1 MiB, the largest request */
+#define WINDOW_MIN	2048
 /* In ticks, on top of c-delay-target */
 #define WINDOW_TICKS	(4 * TICKS_PER_SECOND)
 

@@ -672,10 +672,11 @@ static void drbd_change_update_history(struct drbd_states *st)
 
 		/*
 		 * A connected Primary no longer takes the disk for Outdated.
-		 * But it may have written without fencing it.
+		 * But it may have written without fencing it. Keep the result
+		 * of drbd_attach_left_behind() while Negotiating.
 		 */
 		if (disk >= DRBD_D_INCONSISTENT ||
-		    (!st->s.weak && !fencing &&
+		    (disk != DRBD_D_NEGOTIATING && !st->s.weak && !fencing &&
 		     drbd_state_peer_is_primary(&st->s)))
 			dev->outdate_missed = false;
 		if (drbd_state_escapes_fencing(&st->s, i))
@@ -685,6 +686,13 @@ static void drbd_change_update_history(struct drbd_states *st)
 		/* Others may go on without it, unless it only reconciles. */
 		if (disk <= DRBD_D_OUTDATED && !drbd_state_hold_active(&st->s))
 			dev->was_up_to_date = false;
+	}
+	for (i = 0; i < st->s.ndev * st->s.nconn; i++) {
+		struct drbd_state_pd *pd = &st->s.pd[i];
+
+		if (pd->new.repl != DRBD_R_OFF &&
+		    pd->new.disk >= DRBD_D_NEGOTIATING)
+			pd->disk_seen = true;
 	}
 }
 

@@ -152,6 +152,19 @@ static bool target_proves_nothing(const struct rule_ctx *at,
 	       !drbd_uuid_equal(pd->current_uuid, at->dev->current_uuid);
 }
 
+/* Is a disk that looked newer gone? If not, the comparison has decided. */
+static bool newer_disk_lost(const struct rule_ctx *at)
+{
+	u64 lost = at->dev->newer_at_attach;
+	unsigned int c;
+
+	for (c = 0; c < at->s->nconn; c++) {
+		if (peer_negotiates(drbd_state_pd(at->s, at->d, c)))
+			lost &= ~drbd_node_mask(at->s->conn[c].node_id);
+	}
+	return lost;
+}
+
 /*
  * Combine the UUID comparisons with all peers into a disk state; Negotiating
  * while one is pending. If the comparison with some peer gave no result, the
@@ -205,6 +218,9 @@ static enum drbd_disk negotiated_disk(const struct rule_ctx *at)
 	/* The peer that has the writes this disk missed is gone. */
 	if (unexposed)
 		return DRBD_D_DETACHING;
+	if (newer_disk_lost(at))
+		return min(drbd_state_disk_from_md(at->s, at->d),
+			   DRBD_D_OUTDATED);
 	return drbd_state_disk_from_md(at->s, at->d);
 }
 
@@ -741,13 +757,13 @@ static void follow_diskless_primary(const struct rule_ctx *at)
 }
 
 /*
- * A Primary reads from peers until its own disk is good. For peers that are
- * just connecting, the handshake decides.
+ * A Primary reads from peers until its own disk is good. A Secondary exposes
+ * their data while its disk attaches or detaches. For peers that are just
+ * connecting, the handshake decides.
  */
 static bool reads_from_peers(const struct rule_ctx *at)
 {
-	bool may_lag = (at->s->new.role == DRBD_ROLE_PRIMARY &&
-			at->dev->new.disk < DRBD_D_NEGOTIATING) ||
+	bool may_lag = at->dev->new.disk < DRBD_D_NEGOTIATING ||
 		       drbd_state_resync_rolls_back(at->s, at->d, at->c);
 
 	return at->dev->new.disk == DRBD_D_DISKLESS ||

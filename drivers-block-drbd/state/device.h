@@ -125,8 +125,8 @@ struct drbd_read_counters {
  *   that UUID from changing
  * @generating: a rotation is in progress [S]
  * @unannounced: new current UUID that is being stored, or 0 [S]
- * @reverted: such a UUID that was given up as the disk failed, or 0 [S]
- * @reverted_to: the current UUID before @reverted [S]
+ * @reverted: an unused UUID that was given up while the disk was gone, or 0 [S]
+ * @reverted_to: the current UUID before @reverted, or 0 [S]
  * @failing_creator: drbd_uuid_failing_creator() for the last adopted UUID [S]
  * @uuid_sender: mask of the Primary that has sent the current UUID, which may
  *   be this node, or 0; see drbd_write_uuid() [S]

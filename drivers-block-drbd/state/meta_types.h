@@ -143,7 +143,12 @@ struct drbd_exposed_uuid {
 	u64 fallback;
 	/* by node id, a predecessor to send in the handshake instead, or 0 */
 	u64 offers[DRBD_NODES];
-	bool had_quorum;	/* at any time since the device was created */
+	/*
+	 * Since the device was created, it has had a disk that was at least
+	 * Consistent, or good data with quorum. Until then, the exposed UUID
+	 * is only a copy from a peer, which may be stale.
+	 */
+	bool proven;
 };
 
 #define DRBD_HISTORY_UUIDS	32

@@ -237,8 +237,13 @@ void drbd_quorum_count(const struct drbd_quorum_self *self,
 	memset(counts, 0, sizeof(*counts));
 	if (!diskless)
 		counts->redundancy_of = self->redundancy_of;
-	/* A failed attach ends in Detaching, and must not gain quorum. */
-	if (!diskless && self->disk <= DRBD_D_FAILED && !self->had_quorum)
+	/*
+	 * A failed attach ends in Detaching, and must not gain quorum. Nor must
+	 * one that can still fail, and leave us with the older data of a peer.
+	 */
+	if (!diskless && !self->had_quorum &&
+	    (self->disk <= DRBD_D_FAILED ||
+	     (self->disk == DRBD_D_NEGOTIATING && self->exposes_other)))
 		counts->votes[DRBD_VOTE_UNKNOWN]++;
 	else
 		counts->votes[drbd_quorum_own_vote(self)]++;

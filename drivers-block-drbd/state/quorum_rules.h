@@ -46,6 +46,7 @@ struct drbd_quorum_self {
 	enum drbd_disk old_disk;	/* local disk state before the change */
 	bool intentional_diskless;	/* configured as a diskless client */
 	bool had_quorum;		/* enforced quorum before the change */
+	bool exposes_other;		/* a peer's unproven UUID, not ours */
 	bool forced;			/* DRBD_CHG_FORCE_QUORUM */
 	/* mask of nodes which were online at the last cluster-wide change */
 	u64 members;

@@ -216,6 +216,7 @@ struct drbd_state_dev {
 	bool unlogged_writes;
 	bool outdated;		/* the outdate command is still in force */
 	bool outdate_missed;	/* it was to be outdated while detached */
+	u64 newer_at_attach;	/* see drbd_attach_newer_peers() */
 	bool unregistered;	/* the device is being deleted */
 	bool disks_changed;	/* the last change may move data around */
 	bool call_local_io_error; /* on-io-error is call-local-io-error */
@@ -234,6 +235,7 @@ struct drbd_state_pd {
 	/* mask of the Primaries on our side when we last saw this disk */
 	u32 primaries;
 	bool bitmap;		/* the peer may have a disk ("bitmap yes") */
+	bool disk_seen;		/* it has been connected with a disk */
 	/* we have sent our UUIDs and state for a connect that is undecided */
 	bool handshake_running;
 	bool uuids_received;	/* the full UUID set of the peer was received */
