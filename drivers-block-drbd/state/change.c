@@ -652,6 +652,23 @@ static void drbd_state_change_queue_work(struct drbd_change *chg)
 	kthread_queue_work(st->worker, &after->work);
 }
 
+/* The metadata of a detached disk does not show that a peer has recovered. */
+static void drbd_change_note_peer_disks(struct drbd_state_vector *s,
+					unsigned int d)
+{
+	unsigned int c;
+
+	for (c = 0; c < s->nconn; c++) {
+		struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
+
+		if (s->dev[d].new.disk >= DRBD_D_INCONSISTENT)
+			pd->disk_seen = false;
+		else if (pd->new.repl != DRBD_R_OFF &&
+			 pd->new.disk >= DRBD_D_NEGOTIATING)
+			pd->disk_seen = true;
+	}
+}
+
 /* Update what the rules need to know about earlier states. */
 static void drbd_change_update_history(struct drbd_states *st)
 {
@@ -672,11 +689,10 @@ static void drbd_change_update_history(struct drbd_states *st)
 
 		/*
 		 * A connected Primary no longer takes the disk for Outdated.
-		 * But it may have written without fencing it. Keep the result
-		 * of drbd_attach_left_behind() while Negotiating.
+		 * But it may have written without fencing it.
 		 */
 		if (disk >= DRBD_D_INCONSISTENT ||
-		    (disk != DRBD_D_NEGOTIATING && !st->s.weak && !fencing &&
+		    (!st->s.weak && !fencing &&
 		     drbd_state_peer_is_primary(&st->s)))
 			dev->outdate_missed = false;
 		if (drbd_state_escapes_fencing(&st->s, i))
@@ -686,13 +702,7 @@ static void drbd_change_update_history(struct drbd_states *st)
 		/* Others may go on without it, unless it only reconciles. */
 		if (disk <= DRBD_D_OUTDATED && !drbd_state_hold_active(&st->s))
 			dev->was_up_to_date = false;
-	}
-	for (i = 0; i < st->s.ndev * st->s.nconn; i++) {
-		struct drbd_state_pd *pd = &st->s.pd[i];
-
-		if (pd->new.repl != DRBD_R_OFF &&
-		    pd->new.disk >= DRBD_D_NEGOTIATING)
-			pd->disk_seen = true;
+		drbd_change_note_peer_disks(&st->s, i);
 	}
 }
 

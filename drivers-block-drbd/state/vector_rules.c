@@ -289,13 +289,11 @@ bool drbd_state_all_quorate(const struct drbd_state_vector *s,
 /*
  * Does a Primary go on without the detached disk @d? It does not fence a node
  * that is connected. A disk that is detached after the promotion stores that it
- * is Outdated, unless it hangs; see md_data_flags(). The Primary may also write
- * to a disk that we only reach through it.
+ * is Outdated, unless it hangs; see md_data_flags().
  */
 bool drbd_state_escapes_fencing(const struct drbd_state_vector *s,
 				unsigned int d)
 {
-	u64 members = drbd_state_peer_is_primary(s) ? s->new.members : 0;
 	unsigned int c;
 
 	if (s->dev[d].new.disk > DRBD_D_FAILED)
@@ -303,18 +301,10 @@ bool drbd_state_escapes_fencing(const struct drbd_state_vector *s,
 	if (s->new.role != DRBD_ROLE_PRIMARY && !drbd_state_peer_is_primary(s))
 		return false;
 	for (c = 0; c < s->nconn; c++) {
-		const struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
-		const struct drbd_state_conn *conn = &s->conn[c];
-
-		if (conn->fencing == DRBD_FENCING_DONT_CARE)
-			continue;
-		if (conn->new.cstate == DRBD_C_CONNECTED) {
-			if (pd->new.disk == DRBD_D_UP_TO_DATE)
-				return true;
-		} else if (pd->bitmap && pd->new.disk == DRBD_D_UNKNOWN &&
-			   members & drbd_node_mask(conn->node_id)) {
+		if (s->conn[c].fencing != DRBD_FENCING_DONT_CARE &&
+		    s->conn[c].new.cstate == DRBD_C_CONNECTED &&
+		    drbd_state_pd(s, d, c)->new.disk == DRBD_D_UP_TO_DATE)
 			return true;
-		}
 	}
 	return false;
 }

@@ -235,7 +235,7 @@ struct drbd_state_pd {
 	/* mask of the Primaries on our side when we last saw this disk */
 	u32 primaries;
 	bool bitmap;		/* the peer may have a disk ("bitmap yes") */
-	bool disk_seen;		/* it has been connected with a disk */
+	bool disk_seen;		/* met with a disk since we lost ours */
 	/* we have sent our UUIDs and state for a connect that is undecided */
 	bool handshake_running;
 	bool uuids_received;	/* the full UUID set of the peer was received */
