@@ -124,31 +124,6 @@ static void ctrl_reset_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, plan->entry[3], 0);
 }
 
-/* The window holds about five seconds of replies, and one largest request. */
-static void ctrl_window_test(struct kunit *test)
-{
-	struct drbd_resync_plan *plan = kunit_kzalloc(test, sizeof(*plan), GFP_KERNEL);
-	const struct drbd_peer_device_conf options = { .c_delay_target = 10 };
-	struct drbd_resync_input input = { .elapsed = DRBD_RESYNC_TICK_NS, .max_in_flight = 16384 };
-	u64 window = 0;
-	int i;
-
-	KUNIT_ASSERT_NOT_NULL(test, plan);
-	KUNIT_EXPECT_EQ(test, drbd_resync_window(plan, &options, &input), 2048);
-	/* 1000 sectors per second, for a minute */
-	input.answered = 100;
-	for (i = 0; i < 600; i++)
-		window = drbd_resync_window(plan, &options, &input);
-	KUNIT_EXPECT_GE(test, window, 2048 + 4900);
-	KUNIT_EXPECT_LE(test, window, 2048 + 5100);
-	input.answered = 20000;
-	KUNIT_EXPECT_EQ(test, drbd_resync_window(plan, &options, &input), 16384);
-	/* After a pause, nothing is known about the link. */
-	input.answered = 0;
-	input.elapsed = U64_MAX;
-	KUNIT_EXPECT_EQ(test, drbd_resync_window(plan, &options, &input), 2048);
-}
-
 struct budget_row {
 	const char *name;
 	u32 request;	/* sectors per tick */
@@ -406,7 +381,6 @@ static void ctrl_early_test(struct kunit *test)
 static struct kunit_case ctrl_cases[] = {
 	KUNIT_CASE_PARAM(ctrl_plan_test, plan_gen_params),
 	KUNIT_CASE(ctrl_reset_test),
-	KUNIT_CASE(ctrl_window_test),
 	KUNIT_CASE_PARAM(ctrl_budget_test, budget_gen_params),
 	KUNIT_CASE(ctrl_no_plan_test),
 	KUNIT_CASE(ctrl_low_rate_test),

@@ -11,14 +11,14 @@ GROW = f"{POOL(16384, 'load')} && dmsetup resume pool"
 SUM = "dd if=/dev/mapper/thin bs=1M count={} iflag=direct status=none | md5sum".format
 
 
-def on_pools(cluster, nodes, options):
+def on_pools(cluster, nodes, options, disk=()):
     """A volume of 8 MiB. Each pool has room for its metadata and 2 MiB."""
     lab = cluster(nodes, engine="9", disks=DISKS)
     lab.disturbed = True
     lab.all(f"blkdiscard -f -z /dev/vdb && {POOL(6144, 'create')} && dmsetup message pool 0 'create_thin 0' && "
             "echo 0 16384 thin /dev/mapper/pool 0 | dmsetup create thin")
     resource = Resource(lab, volumes=((0, "/dev/mapper/thin"),), options={
-        "options": {"auto-promote": "no", **options}, "net": NET, "disk": {**FAST, "on-io-error": "detach"}})
+        "options": {"auto-promote": "no", **options}, "net": NET, "disk": {**FAST, "on-io-error": "detach", **dict(disk)}})
     start_fresh(resource)
     skip_initial_sync(lab, resource)
     return lab, resource
@@ -45,7 +45,9 @@ def test_write_waits_until_the_pools_have_grown(cluster):
 
 def test_stale_node_waits_for_the_full_pools(cluster):
     """The two detached disks have a write that the third lacks. Their nodes do not give it quorum."""
-    lab, resource = on_pools(cluster, 3, {"quorum": "majority", "on-no-quorum": "io-error"})
+    # A flush that finds the disk gone makes the peer reconnect. Both nodes would then refuse the stale one until they attach:
+    # see stale-node-meets-full-pools-that-have-reconnected in scripts/sim/open-cases.
+    lab, resource = on_pools(cluster, 3, {"quorum": "majority", "on-no-quorum": "io-error"}, {"disk-flushes": "no"})
     writer, peer, stale = lab
     stale.sh("drbdadm down r0")
     resource.primary(writer)

@@ -101,32 +101,6 @@ u32 drbd_resync_plan_tick(struct drbd_resync_plan *plan,
 	return min(request, conf->c_max_rate / (TICKS_PER_SECOND / 2));
 }
 
-/* In sectors: 1 MiB, the largest request */
-#define WINDOW_MIN	2048
-/* In ticks, on top of c-delay-target */
-#define WINDOW_TICKS	(4 * TICKS_PER_SECOND)
-
-/*
- * The most sectors that may be in flight, given those answered in the last few
- * seconds. Call once per tick.
- *
- * Two-phase commits queue behind resync data. On a link that is much slower
- * than resync-rate or c-fill-target assume, they would time out, and no node
- * could be promoted. On a fast link, the window doubles with each round trip.
- */
-u64 drbd_resync_window(struct drbd_resync_plan *plan,
-		       const struct drbd_peer_device_conf *conf,
-		       const struct drbd_resync_input *input)
-{
-	u32 span = (WINDOW_TICKS + min(conf->c_delay_target, 100U)) *
-		   DRBD_RESYNC_TICK_MS;
-	u32 ms = min_t(u64, div_u64(input->elapsed, SECOND_NS / 1000), span);
-
-	plan->recent -= div_u64(plan->recent * ms, span);
-	plan->recent += input->answered;
-	return min(WINDOW_MIN + plan->recent, input->max_in_flight);
-}
-
 /*
  * The budget of the next tick, from the controller or the fixed rate. It is
  * limited by max-buffers and then rounded up to the larger of the two bitmap

@@ -40,9 +40,6 @@ void drbd_resync_plan_reset(struct drbd_resync_plan *plan, u32 ticks);
 u32 drbd_resync_plan_tick(struct drbd_resync_plan *plan,
 			  const struct drbd_peer_device_conf *conf,
 			  const struct drbd_resync_input *input, s32 *want);
-u64 drbd_resync_window(struct drbd_resync_plan *plan,
-		       const struct drbd_peer_device_conf *conf,
-		       const struct drbd_resync_input *input);
 void drbd_resync_tick_budget(struct drbd_resync_plan *plan,
 			     const struct drbd_peer_device_conf *conf,
 			     const struct drbd_resync_input *input,

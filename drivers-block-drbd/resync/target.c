@@ -821,9 +821,7 @@ u32 drbd_resync_controller_step(struct drbd_peer_device *pd)
 	input.in_flight = r->in_flight;
 	input.elapsed = now - r->tick;
 	input.max_in_flight = (u64)pd->conn->conf.max_buffers * PAGE_SECTORS;
-	input.max_in_flight = drbd_resync_window(&r->plan, &pd->conf, &input);
 	drbd_resync_tick_budget(&r->plan, &pd->conf, &input, &budget);
-	r->window_full = input.in_flight >= input.max_in_flight;
 	r->answered = 0;
 	r->tick = now;
 	r->tick_jiffies = jiffies;
@@ -964,7 +962,7 @@ static void drbd_resync_make_requests(struct drbd_peer_device *pd)
 	WRITE_ONCE(r->unsuccessful, false);
 	blocks = drbd_resync_controller_step(pd);
 	if (r->scan.discard_granularity &&
-	    (drbd_thin_rate_exceeded(pd, r->tick - last_tick) || r->window_full))
+	    drbd_thin_rate_exceeded(pd, r->tick - last_tick))
 		return;
 	if (r->scan.discard_granularity && (refused || !blocks))
 		blocks = 1;

@@ -351,7 +351,6 @@ struct drbd_resync {
 	/* sectors requested (target) or sent (source), and not yet answered */
 	u32 in_flight;
 	u32 answered;		/* sectors answered since the last tick */
-	bool window_full;	/* the last tick found no room for a request */
 	u64 thin_bytes;		/* thin: data received ahead of the rate */
 	u64 thin_rate;		/* that rate, in bytes per second */
 	u64 tick;		/* time of the last tick, in nanoseconds */

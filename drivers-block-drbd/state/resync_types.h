@@ -128,7 +128,6 @@ struct drbd_resync_plan {
 	u16 nr;		/* number of ticks it spans */
 	u16 head;	/* index of the next tick in @entry */
 	s64 total;	/* sum of the first @nr of @entry */
-	u64 recent;	/* sectors answered lately; see drbd_resync_window() */
 	/* for each tick, sectors to request in addition to those answered */
 	s32 entry[DRBD_RESYNC_PLAN_MAX];
 };

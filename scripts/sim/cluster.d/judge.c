@@ -1165,12 +1165,14 @@ static const struct io *missed_before(const struct io *w)
 /* "Divergence is detected": it is not enough that the disks end up with the writes of both sides. A file system would be corrupt. */
 static void check_not_merged(const struct io *w)
 {
-	bool back = false;
+	bool back = false, arrived = PROTOCOL != DRBD_PROTOCOL_A;
 
 	if (!w->missed || !must_survive(w) || world.ruined)
 		return;
-	/* Zeroes carry no stamp, so never_arrived() cannot tell whether protocol A has lost them. */
-	if (w->kind == IO_ZERO && PROTOCOL == DRBD_PROTOCOL_A)
+	/* never_arrived() misses a write that protocol A has lost if it is of zeroes, or if the other side has written there too. */
+	for_each_member(n)
+		arrived |= !no_disk(n, w->vol) && disk_stamp(n->vol[w->vol].data, w->sector, false) == w->id;
+	if (!arrived)
 		return;
 	for_each_member(n)
 		back |= !no_disk(n, w->vol) && w->missed->excuse == forced_away && has(n, w->missed) &&
