@@ -105,6 +105,7 @@ static const struct uuid_row uuid_rows[] = {
 	{ "Ahead", "role=Pri", "p0.repl=Ahead p0.pdsk=Consistent", 0, true },
 	{ "is Ahead", "role=Pri p0.repl=Ahead p0.pdsk=Consistent", "p0.rs_susp_user=1", 0,
 	  false },
+	{ "late report of Consistent", "role=Pri", "p0.pdsk=Consistent", DRBD_CHG_HARD, true },
 	{ "stays wanted", "role=Pri want_new_uuid=1", "p0.rs_susp_user=1", 0, true },
 	{ "demote", "role=Pri want_new_uuid=1", "role=Sec c0.cs=Timeout p0.repl=Off",
 	  DRBD_CHG_HARD, false },

@@ -763,7 +763,7 @@ static noinline_for_stack u64 drbd_attach_newer_peers(struct drbd_device *dev)
 		const struct drbd_uuid_peer *peer = &env.peer[n];
 
 		if (!drbd_uuid_connected(peer) || !peer->uuids ||
-		    peer->disk < DRBD_D_INCONSISTENT)
+		    peer->disk == DRBD_D_DISKLESS)
 			continue;
 		/* It may give up a UUID that was meant for this disk too. */
 		if (peer->disk == DRBD_D_INCONSISTENT &&

@@ -452,13 +452,13 @@ static void apply_rr_conflict(const struct drbd_handshake *h,
 
 /*
  * A sync target reports its source's current UUID but its own old history, so
- * an attaching disk may match neither. Nor does a mismatch count if our current
+ * a connected disk may match neither. Nor does a mismatch count if our current
  * UUID is no longer the one sent, which is what @h->c.self is in an attach.
  */
-static bool attach_is_inconclusive(const struct drbd_handshake *h,
-				   enum drbd_strategy strategy)
+static bool mismatch_is_inconclusive(const struct drbd_handshake *h,
+				     enum drbd_strategy strategy)
 {
-	return h->attach &&
+	return !h->c.connecting &&
 	       ((h->c.flags | h->c.view->flags) & DRBD_UUID_FLAG_SYNC_TARGET ||
 		!drbd_uuid_equal(h->c.self, h->c.ids->current_uuid)) &&
 	       (is_split_brain(strategy) || strategy == DRBD_UNRELATED_DATA);
@@ -941,7 +941,7 @@ static void handshake_decide(const struct drbd_handshake *h,
 
 	drbd_uuid_compare(&h->c, &r->d);
 	drbd_uuid_missed_without_bits(&h->c, h->role, &r->d);
-	if (attach_is_inconclusive(h, r->d.strategy))
+	if (mismatch_is_inconclusive(h, r->d.strategy))
 		r->d.strategy = DRBD_RETRY_CONNECT;
 	revert_unused_generation(h, r);
 	if (!drbd_strategy_determined(r->d.strategy) &&

@@ -412,6 +412,30 @@ u64 drbd_uuid_stale_peers(const struct drbd_uuids *ids,
 	return nodes;
 }
 
+/*
+ * Likewise before the end of that resync: has our sync source left the disk of
+ * @node behind? We may be all that connects the two.
+ */
+bool drbd_uuid_stale_for_source(const struct drbd_uuid_env *env, int node)
+{
+	const struct drbd_uuid_peer *peer = &env->peer[node];
+	int n;
+
+	if (peer->disk != DRBD_D_UP_TO_DATE || !peer->uuids)
+		return false;
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *source = &env->peer[n];
+		u64 uuid = peer->uuids->current_uuid;
+
+		if ((source->repl == DRBD_R_WF_BITMAP_T ||
+		     drbd_repl_is_target(source->repl)) && source->uuids &&
+		    drbd_uuid_equal(source->uuids->bitmap[node], uuid) &&
+		    !drbd_uuid_equal(source->uuids->current_uuid, uuid))
+			return true;
+	}
+	return false;
+}
+
 /* Returns the DRBD_RECV_* actions; call after drbd_uuid_store(). */
 unsigned int drbd_uuid_received(const struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, int from,

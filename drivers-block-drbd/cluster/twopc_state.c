@@ -243,7 +243,7 @@ static bool twopc_promotion_too_early(struct drbd_resource *res,
 	return false;
 }
 
-/* Could the initiator become Primary on older data than ours? */
+/* Could the initiator become Primary on older data than ours, or our source's? */
 static noinline_for_stack bool
 twopc_promotes_stale_data(struct drbd_resource *res,
 			  const struct drbd_twopc_msg *msg)
@@ -260,7 +260,8 @@ twopc_promotes_stale_data(struct drbd_resource *res,
 		stale = drbd_uuid_stale_peers(&dev->uuids, &env);
 		if (env.peer[msg->initiator].disk == DRBD_D_UP_TO_DATE)
 			stale &= drbd_node_mask(msg->initiator);
-		if (stale && drbd_uuid_stable(&env))
+		if ((stale || drbd_uuid_stale_for_source(&env, msg->initiator)) &&
+		    drbd_uuid_stable(&env))
 			return true;
 	}
 	return false;

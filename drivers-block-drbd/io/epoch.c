@@ -70,16 +70,21 @@ void drbd_write_order_update(struct drbd_resource *res)
 /*
  * The disk is gone before an epoch was flushed. P_BARRIER_ACK can overtake the
  * P_STATE that says so, and a flush on the Primary would then succeed. That is
- * only correct if another UpToDate disk has the writes.
+ * only correct if another UpToDate disk has the writes, and a new UUID keeps
+ * this one from becoming its sync source. So give the P_STATE a head start.
  */
 static void drbd_epoch_disk_gone(struct drbd_peer_device *pd)
 {
+	struct drbd_connection *conn = pd->conn;
 	bool accessible;
 
-	scoped_guard(spinlock_irqsave, &pd->dev->res->st.lock)
+	scoped_guard(spinlock_irqsave, &pd->dev->res->st.lock) {
 		accessible = drbd_io_state(pd->dev)->accessible;
+		conn->in.hold_until = get_jiffies_64() +
+				      conn->conf.ping_timeo * HZ / 10;
+	}
 	if (!accessible)
-		drbd_reconnect(pd->conn, "disk is gone with unflushed writes");
+		drbd_reconnect(conn, "disk is gone with unflushed writes");
 }
 
 /* Is there a Primary, this node included, other than the peer of @conn? */
@@ -453,6 +458,11 @@ static bool drbd_acks_add_stable(struct drbd_connection *conn, bool connected)
 	union drbd_wire_body body = {};
 	u32 number;
 
+	if (connected && in->hold_until &&
+	    time_before64(get_jiffies_64(), in->hold_until)) {
+		timer_reduce(&in->ack_timer, in->hold_until);
+		return false;
+	}
 	if (drbd_barrier_ack_due(in)) {
 		number = DRBD_P_BARRIER_ACK;
 		body.barrier.barrier = epoch->nr;

@@ -155,7 +155,7 @@ struct drbd_req {
  * struct drbd_io_ops - events of the I/O path that concern a resync
  * @dagtag_advanced: the write stream from @node has advanced, and resync
  *   requests are parked
- * @overwritten: the peer sent P_OUT_OF_SYNC for this range; takes the lock
+ * @overwritten: our disk has missed a write of the peer to this range
  * @compare_uuids: a peer ack shows that the peer has missed a write
  * @start_resync: start a resync without a bitmap exchange, to leave Ahead mode
  * @send_sync_uuid: the sender has reached the position of P_SYNC_UUID; sleeps
@@ -232,6 +232,7 @@ void drbd_request_pool_exit(void);
 struct drbd_req *drbd_req_alloc(gfp_t gfp);
 void drbd_log_local_error(struct drbd_device *dev, bool write, u64 sector,
 			  u32 bytes, int error);
+void drbd_mark_unwritten(struct drbd_device *dev, u64 sector, u32 bytes);
 void drbd_mark_unreadable(struct drbd_device *dev, u64 sector, u32 bytes);
 void drbd_req_free(struct drbd_req *req);
 void drbd_device_request_done(struct drbd_device *dev);

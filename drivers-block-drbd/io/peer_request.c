@@ -400,10 +400,18 @@ static void drbd_peer_req_complete(struct drbd_peer_req *req, bool failed)
 		drbd_acks_kick(conn);
 }
 
+/* Handle the failure of a peer's write, with @opf. Any context. */
+static void drbd_peer_req_write_error(struct drbd_peer_req *req, blk_opf_t opf)
+{
+	scoped_guard(spinlock_irqsave, &req->pd->conn->res->st.lock)
+		drbd_io_ops->overwritten(req->pd, req->sector, req->bytes);
+	drbd_mark_unwritten(req->pd->dev, req->sector, req->bytes);
+	drbd_handle_request_error(req->pd->dev, opf);
+}
+
 static void drbd_peer_req_endio(struct bio *bio)
 {
 	struct drbd_peer_req *req = bio->bi_private;
-	struct drbd_device *dev = req->pd->dev;
 	blk_status_t status = bio->bi_status;
 
 	/* Change the disk state before the P_NEG_ACK is queued. */
@@ -411,7 +419,7 @@ static void drbd_peer_req_endio(struct bio *bio)
 		drbd_err_ratelimited(req->pd, "peer write failed: %llus +%u: %d\n",
 				     req->sector, req->bytes,
 				     blk_status_to_errno(status));
-		drbd_handle_request_error(dev, req->opf);
+		drbd_peer_req_write_error(req, req->opf);
 	}
 	drbd_peer_req_complete(req, status);
 }
@@ -492,7 +500,7 @@ static void drbd_peer_req_discard_work(struct work_struct *work)
 		return;
 	if (err && zeroes) {
 		drbd_log_local_error(dev, true, sector, bytes, err);
-		drbd_handle_io_error(dev);
+		drbd_peer_req_write_error(req, REQ_OP_WRITE_ZEROES);
 	} else if (err) {
 		drbd_warn_ratelimited(req->pd, "peer discard failed: %llus +%u: %d\n",
 				      sector, bytes, err);
@@ -1067,8 +1075,8 @@ int drbd_got_out_of_sync(struct drbd_connection *conn,
 	smp_rmb();
 	if (drbd_incoming_wait(conn, !READ_ONCE(conn->in.active)))
 		return -ECONNRESET;
-	drbd_io_ops->overwritten(pd, w->sector, w->blksize);
 	spin_lock_irq(&conn->res->st.lock);
+	drbd_io_ops->overwritten(pd, w->sector, w->blksize);
 	good = drbd_req_disk(pd->dev) == DRBD_D_UP_TO_DATE;
 	/*
 	 * A third node's P_PEERS_IN_SYNC may predate this write, and must not
@@ -1146,7 +1154,7 @@ static void drbd_barrier_ack_timer(struct timer_list *timer)
 
 	guard(spinlock_irqsave)(&conn->res->st.lock);
 	/* Usually P_BARRIER_ACK has already been sent with a write's ack. */
-	if (conn->in.first != conn->in.writing)
+	if (conn->in.first != conn->in.writing || conn->in.confirm)
 		drbd_acks_kick(conn);
 }
 

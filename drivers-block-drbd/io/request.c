@@ -320,22 +320,25 @@ static bool drbd_req_may_wait_for(struct drbd_device *dev, int node)
 }
 
 /*
- * The disk that we have lost may lack the writes that a flush covers. Until the
- * peers have stored a new UUID, it would be the sync source after a crash. No
- * ack tells when they have, as an empty flush is not sent.
+ * A disk that was lost may lack the writes that a flush covers. Until the peers
+ * have stored a new UUID, it could be their sync source after a crash. No ack
+ * tells when they have, as an empty flush is not sent.
  */
 static bool drbd_flush_awaits_uuid(struct drbd_device *dev)
 {
 	u64 nodes = ~drbd_io_state(dev)->stale;
 
-	for (; dev->exposed.unconfirmed && nodes; nodes &= nodes - 1) {
+	for (; nodes; nodes &= nodes - 1) {
 		int node = __ffs64(nodes);
 		struct drbd_peer_device *pd = drbd_device_peer(dev, node);
+		const struct drbd_uuid_slot *slot = &dev->uuids.slots[node];
+		bool waits = pd && dev->exposed.unconfirmed &&
+			     pd->uuids.advanced_from;
 
-		if (pd && pd->uuids.advanced_from &&
-		    drbd_uuid_equal(pd->uuids.advanced_from,
-				    dev->uuids.current_uuid) &&
-		    drbd_req_may_wait_for(dev, node))
+		if (pd && drbd_req_disk(dev) == DRBD_D_UP_TO_DATE)
+			waits = !slot->uuid && slot->confirmed &&
+				pd->conn->conf.wire_protocol == DRBD_PROTOCOL_C;
+		if (waits && drbd_req_may_wait_for(dev, node))
 			return true;
 	}
 	return false;
@@ -590,7 +593,7 @@ static u32 drbd_req_update_bitmap(struct drbd_req *req)
 	}
 	drbd_request_bitmap_plan(&req->r, drbd_req_disk(dev), slot_node,
 				 dev->bm.layout.slots, &plan);
-	/* The bits may stand for a newer write of another Primary by now. */
+	/* The bits may stand for a newer write by now. */
 	if (req->iv.st.serial <= dev->out_of_sync_serial)
 		plan.clear = 0;
 	if (!plan.set && !plan.clear)
@@ -834,10 +837,6 @@ static u32 drbd_req_apply_effects(struct drbd_req *req, u32 fx, int node)
 	drbd_req_account_local(req, fx, node);
 	if (fx & DRBD_REQ_FX_ALL_OUT_OF_SYNC)
 		drbd_mark_unreadable(dev, req->sector, req->r.size);
-	/* Mark a failed write before the block can be read again. */
-	if (fx & DRBD_REQ_FX_LOCAL_LOG)
-		drbd_oos_update(dev, DRBD_BM_ALL_SLOTS, 0, req->sector,
-				req->r.size);
 	if (node != DRBD_NO_NODE) {
 		rcu_read_lock();
 		conn = xa_load(&dev->res->connections, node);
@@ -1452,7 +1451,8 @@ void drbd_req_clear_in_sync(struct drbd_peer_device *pd)
 	lockdep_assert_held(&dev->res->st.lock);
 
 	list_for_each_entry(req, &dev->res->writes, writes) {
-		if (req->dev == dev && req->r.net[node] & DRBD_REQ_NET_IN_SYNC)
+		if (req->dev == dev && req->r.net[node] & DRBD_REQ_NET_IN_SYNC &&
+		    req->iv.st.serial > dev->out_of_sync_serial)
 			drbd_oos_update_peer(dev, node, req->sector,
 					     req->r.size, false);
 	}

@@ -79,7 +79,7 @@ enum drbd_request_bits {
 enum drbd_request_effects {
 	DRBD_REQ_FX_LOCAL_ADD = BIT(0),		/* disk-timeout starts now */
 	DRBD_REQ_FX_LOCAL_COUNT = BIT(1),	/* add to the statistics */
-	DRBD_REQ_FX_LOCAL_LOG = BIT(2),		/* log error, set all slots */
+	DRBD_REQ_FX_LOCAL_LOG = BIT(2),		/* log the write error */
 	DRBD_REQ_FX_LOCAL_LATE = BIT(3),	/* log completion after abort */
 	DRBD_REQ_FX_ALL_OUT_OF_SYNC = BIT(4),	/* the range is unreadable */
 	DRBD_REQ_FX_PENDING_INC = BIT(5),	/* a reply is now awaited */

@@ -232,6 +232,18 @@ static bool drbd_read_error_is_final(struct drbd_device *dev)
 }
 
 /*
+ * Mark a write that the local disk has failed. Call before applying on-io-error:
+ * with pass_on, a sync target goes on, and must not finish without the block.
+ * Any context.
+ */
+void drbd_mark_unwritten(struct drbd_device *dev, u64 sector, u32 bytes)
+{
+	guard(spinlock_irqsave)(&dev->res->st.lock);
+	dev->out_of_sync_serial = dev->interval_serial;
+	drbd_oos_update(dev, DRBD_BM_ALL_SLOTS, 0, sector, bytes);
+}
+
+/*
  * The local disk is usually done before the peers are. A write that waits for
  * an ack cannot complete anyway, so its success is only noted, without the
  * state lock. drbd_req_collect_local() picks it up later.
@@ -246,6 +258,8 @@ static void drbd_req_local_complete(struct bio *bio)
 
 	atomic_dec(&dev->local_bios);
 	final = error && !op_is_write(req->op) && drbd_read_error_is_final(dev);
+	if (error && op_is_write(req->op) && !drbd_req_may_fail(req))
+		drbd_mark_unwritten(dev, req->sector, req->r.size);
 	if (error && !final && !drbd_req_may_fail(req) &&
 	    (!drbd_error_is_request_fault(error) ||
 	     drbd_req_is_replicated(req)))
@@ -510,7 +524,7 @@ static void drbd_req_flush_mark_peers(struct drbd_req *req)
 /* The oldest epoch that a peer with protocol C has yet to confirm as stable. */
 static u32 drbd_oldest_unstable_epoch(struct drbd_resource *res)
 {
-	u16 mask = DRBD_REQ_EXP_WRITE_ACK | DRBD_REQ_NET_DONE;
+	u16 mask = DRBD_REQ_NET_DONE;
 	struct drbd_connection *conn;
 	u32 oldest = res->epoch.nr;
 	unsigned long i;
@@ -520,9 +534,13 @@ static u32 drbd_oldest_unstable_epoch(struct drbd_resource *res)
 		mask |= DRBD_REQ_NET_LOST;
 	guard(rcu)();
 	drbd_for_each_connection_rcu(res, i, conn) {
-		struct drbd_req *req = drbd_log_oldest_unconfirmed(conn, true);
+		/* The protocol may have changed since a write was sent. */
+		bool all = conn->conf.wire_protocol == DRBD_PROTOCOL_C;
+		struct drbd_req *req = drbd_log_oldest_unconfirmed(conn, !all);
+		u16 want = all ? DRBD_REQ_EXP_BARRIER_ACK :
+				 DRBD_REQ_EXP_WRITE_ACK;
 
-		while (req && (req->r.net[i] & mask) != DRBD_REQ_EXP_WRITE_ACK)
+		while (req && (req->r.net[i] & (mask | want)) != want)
 			req = drbd_log_next_write(req);
 		if (req && !drbd_epoch_reached(req->epoch, oldest))
 			oldest = req->epoch;

@@ -476,6 +476,7 @@ static void drbd_resync_init_run(struct drbd_peer_device *pd)
 	r->restart = true;
 	r->last_weight = bits;
 	r->same = 0;
+	r->caught_up = drbd_lost_primaries(pd->dev->res);
 	r->csums = drbd_use_csums(pd);
 	r->stop = false;
 	r->unsuccessful = false;

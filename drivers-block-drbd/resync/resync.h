@@ -170,6 +170,7 @@ void drbd_resync_poll_84(struct drbd_peer_device *pd);
  * @compares: verify: this node is VerifyS, and compares the digests
  * @failed: the read of drbd_rs_read() failed
  * @stale: verify: its result does not count for the current run
+ * @lost_primary: target: @dagtag_node is a Primary that this node has lost
  *
  * Protected by the state lock.
  */
@@ -208,6 +209,7 @@ struct drbd_rs {
 	bool compares;
 	bool failed;
 	bool stale;
+	bool lost_primary;
 };
 
 /* resync_io.c */
@@ -247,6 +249,7 @@ bool drbd_rs_writes_at_rest(struct drbd_rs *rs);
 struct drbd_wire_block drbd_rs_wire_block(const struct drbd_rs *rs);
 void drbd_rs_want_dagtag(struct drbd_rs *rs, const struct drbd_wire_block *b);
 void drbd_rs_disk_error(struct drbd_device *dev);
+u64 drbd_lost_primaries(struct drbd_resource *res);
 u64 drbd_rs_writers(struct drbd_rs *rs);
 void drbd_rs_take_dagtag(struct drbd_rs *rs);
 bool drbd_rs_dagtag_waits(const struct drbd_rs *rs);

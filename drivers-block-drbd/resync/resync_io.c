@@ -609,6 +609,21 @@ void drbd_rs_disk_error(struct drbd_device *dev)
 		drbd_fail_disk(dev);
 }
 
+/* Mask of the peers that were Primary when their connection was lost */
+u64 drbd_lost_primaries(struct drbd_resource *res)
+{
+	const struct drbd_state_vector *s = &res->st.s;
+	unsigned int c;
+	u64 nodes = 0;
+
+	for (c = 0; c < s->nconn; c++) {
+		if (s->conn[c].old.was_primary &&
+		    xa_load(&res->connections, s->conn[c].node_id))
+			nodes |= drbd_node_mask(s->conn[c].node_id);
+	}
+	return nodes;
+}
+
 /* Mask of the connected Primaries that have written */
 static u64 drbd_writing_primaries(struct drbd_resource *res)
 {
@@ -679,6 +694,15 @@ void drbd_rs_take_dagtag(struct drbd_rs *rs)
 		return;
 	}
 	others = others ?: drbd_writing_primaries(res);
+	/* The last writes of a lost Primary may be on their way to the source. */
+	if (rs->iv.st.kind == DRBD_INTERVAL_RESYNC_WRITE) {
+		u64 lost = drbd_lost_primaries(res);
+
+		rs->pd->resync.caught_up &= lost;
+		rs->lost_primary = !others && lost & ~rs->pd->resync.caught_up;
+		if (rs->lost_primary)
+			others = lost & ~rs->pd->resync.caught_up;
+	}
 	/* The peer need not wait for its own writes. */
 	if (hweight64(others) > 1)
 		others &= ~drbd_node_mask(rs->pd->conn->node_id);
@@ -701,10 +725,12 @@ bool drbd_rs_dagtag_waits(const struct drbd_rs *rs)
 
 	lockdep_assert_held(&res->st.lock);
 
-	if (!rs->dagtag || c < 0 ||
-	    res->st.s.conn[c].old.cstate != DRBD_C_CONNECTED)
-		return false;
 	conn = xa_load(&res->connections, rs->dagtag_node);
-	return conn &&
+	if (!rs->dagtag || c < 0 || !conn)
+		return false;
+	/* That node may have committed the connect already, and be writing. */
+	if (res->st.s.conn[c].old.cstate == DRBD_C_CONNECTING)
+		return conn->out.up && drbd_twopc_in_progress(res);
+	return res->st.s.conn[c].old.cstate == DRBD_C_CONNECTED &&
 	       !drbd_dagtag_newer_or_equal(conn->in.dagtag.last, rs->dagtag);
 }

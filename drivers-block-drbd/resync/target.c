@@ -428,6 +428,8 @@ static void drbd_rs_target_run_actions(struct drbd_rs *rs, int actions)
 	drbd_rs_target_update_bitmap(rs, actions);
 	if (actions & DRBD_RS_FORWARD_OOS)
 		drbd_resync_forward_out_of_sync(pd, rs->iv.first, rs->bytes);
+	if (actions & (DRBD_RS_SET_ALL | DRBD_RS_SAME) && rs->lost_primary)
+		r->caught_up |= drbd_node_mask(rs->dagtag_node);
 	if (actions & DRBD_RS_STOP)
 		r->stop = true;
 	if (actions & DRBD_RS_UNSTABLE)
@@ -512,17 +514,14 @@ void drbd_rs_drop_finished(struct drbd_peer_device *pd)
 /* The source has written this range: a pending P_RS_IS_IN_SYNC is stale. */
 void drbd_rs_overwritten(struct drbd_peer_device *pd, u64 sector, u32 bytes)
 {
-	struct drbd_states *st = &pd->dev->res->st;
 	struct drbd_interval *iv = NULL;
 
-	spin_lock_irq(&st->lock);
 	while ((iv = drbd_interval_next(pd->dev, sector, bytes, iv))) {
 		if (iv->st.kind == DRBD_INTERVAL_RESYNC_WRITE &&
 		    iv->st.node == pd->conn->node_id)
 			container_of(iv, struct drbd_rs, iv)->r.overwritten =
 				true;
 	}
-	spin_unlock_irq(&st->lock);
 }
 
 /*

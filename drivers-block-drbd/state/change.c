@@ -695,7 +695,8 @@ static void drbd_change_update_history(struct drbd_states *st)
 		    (!st->s.weak && !fencing &&
 		     drbd_state_peer_is_primary(&st->s)))
 			dev->outdate_missed = false;
-		if (drbd_state_escapes_fencing(&st->s, i))
+		if (disk == DRBD_D_DISKLESS &&
+		    drbd_state_escapes_fencing(&st->s, i))
 			dev->outdate_missed = true;
 		if (disk == DRBD_D_UP_TO_DATE || disk == DRBD_D_DISKLESS)
 			dev->was_up_to_date = disk == DRBD_D_UP_TO_DATE;

@@ -139,6 +139,7 @@ struct drbd_incoming {
 	/* starts writes and flushes on behalf of contexts that cannot */
 	struct work_struct work;
 	struct timer_list ack_timer;	/* limits the delay of a barrier ack */
+	u64 hold_until;		/* jiffies; see drbd_epoch_disk_gone() */
 
 	/* ring buffer, indexed by serial number modulo its size */
 	struct drbd_incoming_epoch epochs[DRBD_INCOMING_EPOCHS];
@@ -415,6 +416,8 @@ struct drbd_resync {
 	struct drbd_recheck recheck;
 	/* where bits are set, we lack the peer's data, e.g. by P_OUT_OF_SYNC */
 	bool lacks;
+	/* target: lost Primaries whose last writes the source has waited for */
+	u64 caught_up;
 	u32 oos_queued;		/* source: P_OUT_OF_SYNC not yet sent */
 	bool uuids_due;		/* our UUIDs are to follow the last of those */
 	u64 uuids_due_flags;	/* with these DRBD_UUID_FLAG_* */

@@ -144,8 +144,8 @@ struct drbd_read_counters {
  *   own in Ahead mode [S]
  * @intervals: interval tree of in-flight I/O [S]
  * @interval_serial: serial number of the last interval inserted [S]
- * @out_of_sync_serial: @interval_serial at the last P_OUT_OF_SYNC; local writes
- *   up to it clear no bits [S]
+ * @out_of_sync_serial: @interval_serial at the last P_OUT_OF_SYNC or write
+ *   error; local writes up to it clear no bits [S]
  * @intervals_waiting: number of blocked @intervals [S]
  * @verify_waiting: how many of those are verify requests [S]
  * @actlog: activity log

@@ -158,17 +158,17 @@ static bool peer_passed_on_error(const struct drbd_state_pd *pd)
 }
 
 /*
- * The peer has finished a resync, but has the current UUID of another Primary.
- * distrust_peer() has made it Consistent, so it will miss our writes, and there
- * may be no bitmap UUID for it yet.
+ * The peer becomes Consistent, so it will miss our writes. Either its vote for
+ * our promotion has overtaken that report, or it has finished a resync, but has
+ * the current UUID of another Primary; see distrust_peer().
  */
 static bool peer_distrusted(const struct drbd_state_dev *dev,
 			    const struct drbd_state_pd *pd)
 {
 	return pd->old.repl >= DRBD_R_ESTABLISHED &&
-	       pd->old.disk < DRBD_D_CONSISTENT &&
 	       pd->new.disk == DRBD_D_CONSISTENT &&
-	       !drbd_uuid_equal(pd->current_uuid, dev->exposed_uuid);
+	       (drbd_uuid_equal(pd->current_uuid, dev->exposed_uuid) ?
+		pd->old.disk == DRBD_D_UP_TO_DATE : pd->old.disk < pd->new.disk);
 }
 
 static bool peer_wants_new_uuid(const struct drbd_state_vector *s,

@@ -241,7 +241,7 @@ void drbd_quorum_count(const struct drbd_quorum_self *self,
 	 * A failed attach ends in Detaching, and must not gain quorum. Nor must
 	 * one that can still fail, and leave us with the older data of a peer.
 	 */
-	if (!diskless && !self->had_quorum &&
+	if (self->disk != DRBD_D_DISKLESS && !self->had_quorum &&
 	    (self->disk <= DRBD_D_FAILED ||
 	     (self->disk == DRBD_D_NEGOTIATING && self->exposes_other)))
 		counts->votes[DRBD_VOTE_UNKNOWN]++;

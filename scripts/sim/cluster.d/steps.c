@@ -254,6 +254,8 @@ static void do_expect(struct step *s)
 		why = UNREST("not as expected: requests are pending", "%d on n%d", s->node->life->ios, s->node->id);
 	if (flag(s, "idle") && s->node->life && s->node->life->peeks)
 		why = UNREST("not as expected: an open is pending", "n%d", s->node->id);
+	if (flag(s, "busy") && !(s->node->life && s->node->life->ios))
+		why = UNREST("not as expected: no request is pending", "n%d", s->node->id);
 	if (flag(s, "failed") && s->node->life && !s->node->life->failed)
 		why = UNREST("not as expected: no request has failed", "n%d", s->node->id);
 	if (flag(s, "serial") && s->node->life && s->node->life->helpers_crossed)
@@ -1045,8 +1047,8 @@ static const struct verb verbs[] = {
 	  "create, connect, and skip the initial sync, or only begin it; invalidate: as with 8.4", do_start },
 	{ "wait", "#", "ms", do_wait },
 	{ "settle", "", "wait until all is in sync, or nothing happens for 5 s", do_settle },
-	{ "expect", "n# [primary] [quorum] [secondary] [connected] [alone] [idle] [failed] [served] [good] [synced] [uptodate] [stale] [full] [mirrored] [diskless] [partial] [once] [marked] [unmarked] [alg] [steady] [compatible] [ordered] [prompt] [serial] [unbroken]",
-	  "fail unless it is so after ms; idle: no request or peek is pending; failed: one has; served: none has; good: never outdated or resynced; "
+	{ "expect", "n# [primary] [quorum] [secondary] [connected] [alone] [idle] [busy] [failed] [served] [good] [synced] [uptodate] [stale] [full] [mirrored] [diskless] [partial] [once] [marked] [unmarked] [alg] [steady] [compatible] [ordered] [prompt] [serial] [unbroken]",
+	  "fail unless it is so after ms; idle: no request or peek is pending; busy: a request is; failed: one has; served: none has; good: never outdated or resynced; "
 	  "synced: no disk is Inconsistent; uptodate: all are UpToDate; stale: volume 0 is not; diskless: volume 0 is; full: not partial; "
 	  "mirrored: takes volume 0 of all peers for UpToDate; partial: has received less than the size of volume 0; once: at most a quarter more than that; "
 	  "marked: has bits in volume 0; unmarked: has none; alg: verify-alg is unchanged; steady: no P_STATE has contradicted the role of its last COMMIT; "
