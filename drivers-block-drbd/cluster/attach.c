@@ -789,6 +789,11 @@ static void drbd_attach_modify(struct drbd_resource *res,
 	res->st.s.dev[d].newer_at_attach = drbd_attach_newer_peers(dev);
 	res->st.s.dev[d].new.disk = DRBD_D_NEGOTIATING;
 	for (c = 0; c < res->st.s.nconn; c++) {
+		struct drbd_peer_device *pd =
+			drbd_device_peer(dev, res->st.s.conn[c].node_id);
+
+		if (pd)
+			pd->uuids_before_attach = true;
 		/* The peer may have recovered while this disk was detached. */
 		if (!drbd_state_pd(&res->st.s, d, c)->disk_seen)
 			drbd_states_restore_outdated(&res->st, d, c);

@@ -133,6 +133,7 @@ struct drbd_84_states {
 	enum drbd_disk disk;
 	enum drbd_disk peer_disk;
 	enum drbd_repl repl;
+	bool old_uuids;
 };
 
 static struct drbd_84_states drbd_84_read_states(struct drbd_peer_device *pd)
@@ -146,6 +147,7 @@ static struct drbd_84_states drbd_84_read_states(struct drbd_peer_device *pd)
 		now.disk = drbd_req_state(pd->dev)->old.disk;
 		now.peer_disk = sp->old.disk;
 		now.repl = sp->old.repl;
+		now.old_uuids = pd->uuids_before_attach;
 	}
 	return now;
 }
@@ -195,9 +197,12 @@ static bool drbd_84_must_compare(const struct drbd_84_states *now,
 	if (now->repl != DRBD_R_ESTABLISHED || now->disk < DRBD_D_NEGOTIATING ||
 	    state->disk < DRBD_D_NEGOTIATING)
 		return false;
-	/* Ignore a P_STATE that was sent before the peer saw our attach. */
+	/*
+	 * Ignore a P_STATE that was sent before the peer saw our attach, or even
+	 * our detach. The answer follows a P_UUIDS.
+	 */
 	if (now->disk == DRBD_D_NEGOTIATING)
-		return state->pdsk >= DRBD_D_NEGOTIATING;
+		return state->pdsk >= DRBD_D_NEGOTIATING && !now->old_uuids;
 	/* 8.4 does not report that an attach has ended in Inconsistent. */
 	if (reported_before == DRBD_D_NEGOTIATING)
 		reported_before = DRBD_D_INCONSISTENT;

@@ -128,15 +128,12 @@ static bool peer_needs_rotation(const struct drbd_uuids *ids,
 	    peer->disk < DRBD_D_NEGOTIATING)
 		return true;
 	/*
-	 * It gets no writes, but our last UUID was meant for it. If its
-	 * resync ended before that arrived, it is UpToDate and has it.
+	 * It gets no writes, but may be UpToDate with this UUID: its vote for
+	 * our promotion can overtake the reports of a whole resync.
 	 */
-	if (newest && exposed->newest_nodes & drbd_node_mask(n) &&
-	    drbd_uuid_connected(peer) &&
-	    (peer->disk == DRBD_D_OUTDATED ||
-	     peer->disk == DRBD_D_CONSISTENT))
-		return true;
-	return false;
+	return drbd_uuid_connected(peer) &&
+	       (peer->disk == DRBD_D_OUTDATED ||
+		peer->disk == DRBD_D_CONSISTENT);
 }
 
 /*

@@ -413,6 +413,11 @@ static bool absent_node_may_have_uuid(const struct drbd_uuids *ids,
 		if (!peer->configured)
 			continue;
 		if (drbd_uuid_connected(peer)) {
+			/* Its vote can overtake the reports of a resync. */
+			if (peer->proto >= 110 &&
+			    (peer->disk == DRBD_D_OUTDATED ||
+			     peer->disk == DRBD_D_CONSISTENT))
+				return true;
 			/* Its disk is absent all the same if it is detached. */
 			if (peer->disk >= DRBD_D_NEGOTIATING ||
 			    !(ids->slots[n].flags & DRBD_MDF_HAVE_BITMAP))

@@ -595,6 +595,7 @@ struct drbd_connection {
  * @missed: handshake: which side missed the end of a resync
  * @hs_state: handshake: the peer's state is evaluated, and @hs is valid
  * @hs_uuids: handshake: the peer's UUIDs have arrived
+ * @uuids_before_attach: no UUIDs have arrived since our disk began Negotiating
  * @hs_outdate: handshake: our disk becomes Outdated on commit
  * @hs_superseded: handshake: the peer has newer data; valid until the next
  *   handshake
@@ -665,6 +666,7 @@ struct drbd_peer_device {
 	enum drbd_missed_end missed;
 	bool hs_state;
 	bool hs_uuids;
+	bool uuids_before_attach;
 	bool hs_outdate;
 	bool hs_superseded;
 	unsigned int notified;
