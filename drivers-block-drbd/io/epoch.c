@@ -76,12 +76,16 @@ void drbd_write_order_update(struct drbd_resource *res)
 static void drbd_epoch_disk_gone(struct drbd_peer_device *pd)
 {
 	struct drbd_connection *conn = pd->conn;
+	struct drbd_device *dev = pd->dev;
 	bool accessible;
 
-	scoped_guard(spinlock_irqsave, &pd->dev->res->st.lock) {
-		accessible = drbd_io_state(pd->dev)->accessible;
-		conn->in.hold_until = get_jiffies_64() +
-				      conn->conf.ping_timeo * HZ / 10;
+	scoped_guard(spinlock_irqsave, &dev->res->st.lock) {
+		accessible = drbd_io_state(dev)->accessible;
+		/* The peer has already voted for an orderly detach. */
+		if (drbd_req_disk(dev) != DRBD_D_DETACHING || !dev->backing ||
+		    READ_ONCE(dev->backing->fail_tracked))
+			conn->in.hold_until = get_jiffies_64() +
+					      conn->conf.ping_timeo * HZ / 10;
 	}
 	if (!accessible)
 		drbd_reconnect(conn, "disk is gone with unflushed writes");

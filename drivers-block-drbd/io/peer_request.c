@@ -1255,6 +1255,8 @@ void drbd_incoming_down(struct drbd_connection *conn)
 	drbd_incoming_drain(conn);
 	wait_event(st->wait, !READ_ONCE(in->reads));
 	spin_lock_irq(&st->lock);
+	if (in->dagtag.fresh)
+		in->dagtag_until = get_jiffies_64() + conn->conf.ping_int * HZ;
 	/* The survivors of a lost Primary still compare in->dagtag.last. */
 	in->dagtag.fresh = false;
 	/*

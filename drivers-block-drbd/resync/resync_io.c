@@ -609,7 +609,10 @@ void drbd_rs_disk_error(struct drbd_device *dev)
 		drbd_fail_disk(dev);
 }
 
-/* Mask of the peers that were Primary when their connection was lost */
+/*
+ * Mask of the peers that were lost as Primary within the last ping-int. One that
+ * was lost earlier may have restarted, and never reach its last dagtag again.
+ */
 u64 drbd_lost_primaries(struct drbd_resource *res)
 {
 	const struct drbd_state_vector *s = &res->st.s;
@@ -617,8 +620,12 @@ u64 drbd_lost_primaries(struct drbd_resource *res)
 	u64 nodes = 0;
 
 	for (c = 0; c < s->nconn; c++) {
-		if (s->conn[c].old.was_primary &&
-		    xa_load(&res->connections, s->conn[c].node_id))
+		struct drbd_connection *conn =
+			xa_load(&res->connections, s->conn[c].node_id);
+
+		if (conn && s->conn[c].old.was_primary &&
+		    (conn->in.dagtag.fresh ||
+		     time_before64(get_jiffies_64(), conn->in.dagtag_until)))
 			nodes |= drbd_node_mask(s->conn[c].node_id);
 	}
 	return nodes;

@@ -140,6 +140,7 @@ struct drbd_incoming {
 	struct work_struct work;
 	struct timer_list ack_timer;	/* limits the delay of a barrier ack */
 	u64 hold_until;		/* jiffies; see drbd_epoch_disk_gone() */
+	u64 dagtag_until;	/* jiffies; see drbd_lost_primaries() */
 
 	/* ring buffer, indexed by serial number modulo its size */
 	struct drbd_incoming_epoch epochs[DRBD_INCOMING_EPOCHS];
