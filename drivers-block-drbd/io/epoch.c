@@ -868,8 +868,9 @@ static void drbd_peer_req_update_bitmap(struct drbd_peer_req *req, bool acked,
 					 plan->clear, req->sector,
 					 req->bytes).set;
 	drbd_device_bits_set(dev, set);
-	/* A diskless sender may have got its slot only after this write. */
-	if (!nodes && req->flags & DRBD_PEER_REQ_MARK_OUT_OF_SYNC)
+	/* The sender may have got its slot, or a new disk, after this write. */
+	if (!nodes && (req->flags & DRBD_PEER_REQ_MARK_OUT_OF_SYNC ||
+		       dev->forgotten & drbd_node_mask(conn->node_id)))
 		drbd_oos_update_peer(dev, conn->node_id, req->sector,
 				     req->bytes, true);
 	for (node = 0; plan->tell && node < DRBD_NODES; node++) {

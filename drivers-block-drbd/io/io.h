@@ -112,6 +112,7 @@ struct drbd_interval *drbd_interval_next(struct drbd_device *dev, u64 sector,
  * @bounced: @local uses bounce pages, and its completion has not started
  * @dagtag: position in the write stream, for writes with data
  * @uuid: from drbd_write_uuid(), likewise
+ * @exposed: the exposed UUID when it was sent, or 0 during a rotation, likewise
  * @epoch: epoch number
  * @marked: mask of the peers that only know of it from our bitmap
  * @lacking: mask of the peers that have failed it after its completion
@@ -143,6 +144,7 @@ struct drbd_req {
 	bool bounced;
 	u64 dagtag;
 	u64 uuid;
+	u64 exposed;
 	u32 epoch;
 	u32 marked;
 	u32 lacking;

@@ -417,8 +417,7 @@ static bool drbd_req_untracked(struct drbd_req *req,
 		return true;
 	/* If our own disk has that UUID, the peers may still lack it. */
 	if (missed && ~io->stale &&
-	    !drbd_uuid_equal(req->uuid, req->dev->uuids.exposed) &&
-	    (req->uuid || !req->dev->res->cluster.had_two_primaries))
+	    !drbd_uuid_equal(req->exposed, req->dev->uuids.exposed))
 		return true;
 	return missed && drbd_new_uuid_outstanding(req->dev);
 }

@@ -497,6 +497,8 @@ static void drbd_req_assign_dagtag_epoch(struct drbd_req *req)
 	if (req->r.size) {
 		req->dagtag = drbd_dagtag_write(&res->dagtag, req->r.size);
 		req->uuid = drbd_write_uuid(req->dev, res->node_id);
+		req->exposed = req->dev->generating ? 0 :
+						      req->dev->uuids.exposed;
 		drbd_for_each_connection_rcu(res, i, conn) {
 			if (conn->out.up && data & drbd_node_mask(i))
 				drbd_epoch_close_before_data(&res->epoch,
