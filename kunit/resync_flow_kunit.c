@@ -35,11 +35,11 @@ static const struct target_row targets[] = {
 		{ A(GOT_ZEROES), GOT_IT | A(MERGE) }, { A(FREE), A(WRITE) },
 		{ A(GOT_DATA), -EPROTO }, { A(LOST), 0 } } },
 	{ "equal", { true, true, true, false, true }, {
-		{ A(START), A(READ) }, { A(READ_OK), A(LOCK) }, { A(FREE), A(SEND) },
+		{ A(START), A(LOCK) }, { A(FREE), A(READ) }, { A(READ_OK), A(SEND) },
 		{ A(GOT_SAME), A(DEC_PENDING) | A(CLEAR) | A(SAME) | A(PROGRESS) | A(RELEASE) },
 		{ A(GOT_SAME), -EPROTO } } },
 	{ "equal, but overwritten since", { true, true, true, false, true }, {
-		{ A(START), A(READ) }, { A(READ_OK), A(LOCK) }, { A(FREE), A(SEND) },
+		{ A(START), A(LOCK) }, { A(FREE), A(READ) }, { A(READ_OK), A(SEND) },
 		{ A(GOT_SAME), A(DEC_PENDING) | A(UNSUCCESSFUL) | A(RELEASE) } },
 	  .overwritten = true },
 	{ "source cannot read", { false, true, true, false, true }, {
@@ -63,8 +63,8 @@ static const struct target_row targets[] = {
 	{ "old peer", { false, true, false, false, true }, {
 		{ A(START), A(LOCK) }, { A(FREE), A(SEND) } } },
 	{ "lost while it is read", { true, true, true, false, true }, {
-		{ A(START), A(READ) }, { A(LOST), 0 }, { A(READ_OK), A(RELEASE) },
-		{ A(LOST), 0 } } },
+		{ A(START), A(LOCK) }, { A(FREE), A(READ) }, { A(LOST), 0 },
+		{ A(READ_OK), A(RELEASE) }, { A(LOST), 0 } } },
 	{ "lost before sending", { false, true, true, false, true }, {
 		{ A(START), A(LOCK) }, { A(LOST), A(RELEASE) } } },
 	{ "lost while it waits for the answer", { false, true, true, false, true }, {

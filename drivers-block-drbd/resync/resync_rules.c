@@ -158,16 +158,12 @@ int drbd_rs_target_event(struct drbd_rs_request *req, enum drbd_rs_event event,
 		return rs_target_got_reply(req, event, target);
 	}
 
-	if (event == DRBD_RS_START && req->state == DRBD_RS_NEW) {
-		if (target->csums)
-			return rs_req_set_state(req, DRBD_RS_READING,
-						DRBD_RS_READ);
+	if (event == DRBD_RS_START && req->state == DRBD_RS_NEW)
 		return rs_req_set_state(req, DRBD_RS_WAITING, DRBD_RS_LOCK);
-	}
 	if (event == DRBD_RS_READ_OK && req->state == DRBD_RS_READING) {
 		if (req->lost)
 			return rs_req_finish(req, 0);
-		return rs_req_set_state(req, DRBD_RS_WAITING, DRBD_RS_LOCK);
+		return rs_req_set_state(req, DRBD_RS_SENT, DRBD_RS_SEND);
 	}
 	if (event == DRBD_RS_FREE && req->state == DRBD_RS_WAITING) {
 		/*
@@ -176,6 +172,10 @@ int drbd_rs_target_event(struct drbd_rs_request *req, enum drbd_rs_event event,
 		 */
 		if (!target->dagtags && target->al_active)
 			return rs_req_finish(req, DRBD_RS_UNSUCCESSFUL);
+		/* Read under the lock, or a write could outdate the digest. */
+		if (target->csums)
+			return rs_req_set_state(req, DRBD_RS_READING,
+						DRBD_RS_READ);
 		return rs_req_set_state(req, DRBD_RS_SENT, DRBD_RS_SEND);
 	}
 	if (event == DRBD_RS_FREE && req->state == DRBD_RS_RECEIVED)

@@ -143,6 +143,13 @@ static void drbd_rs_target_relock(struct drbd_rs *rs)
 		drbd_target_event(rs, DRBD_RS_FREE);
 }
 
+static void drbd_rs_target_read(struct drbd_rs *rs)
+{
+	drbd_interval_advance(rs->pd->dev, &rs->iv,
+			      DRBD_INTERVAL_READY_TO_SEND);
+	drbd_rs_read(rs, drbd_rs_target_csum_read_done);
+}
+
 static void drbd_rs_target_send(struct drbd_rs *rs)
 {
 	drbd_interval_advance(rs->pd->dev, &rs->iv,
@@ -441,7 +448,7 @@ static void drbd_rs_target_run_actions(struct drbd_rs *rs, int actions)
 	if (actions & DRBD_RS_MERGE)
 		rs->zeroes = true;
 	if (actions & DRBD_RS_READ)
-		drbd_rs_read(rs, drbd_rs_target_csum_read_done);
+		drbd_rs_target_read(rs);
 	else if (actions & DRBD_RS_LOCK)
 		drbd_rs_target_lock(rs);
 	else if (actions & DRBD_RS_SEND)

@@ -555,6 +555,9 @@ static void upgrade_outdated_disk(const struct rule_ctx *at)
 {
 	const struct drbd_state_pd *pd = at->pd;
 
+	/* This very change outdates the disk, for a Primary out of reach. */
+	if (at->s->weak && at->dev->old.disk > DRBD_D_OUTDATED)
+		return;
 	if (drbd_repl_is_steady(pd->new.repl) &&
 	    at->dev->new.disk == DRBD_D_OUTDATED && !primary_differs(at) &&
 	    !misses_writes(at) && !drbd_state_needs_resync(at->s, at->d) &&
@@ -1049,6 +1052,15 @@ static void hold_for_lost_voter(const struct rule_ctx *at)
 		hold_io(at);
 }
 
+/* Likewise if we gain the quorum of a peer: its voters miss our writes. */
+static void hold_for_borrowed_quorum(const struct rule_ctx *at)
+{
+	if (at->s->old.role == DRBD_ROLE_PRIMARY &&
+	    at->s->new.role == DRBD_ROLE_PRIMARY && at->s->quorum_on &&
+	    !at->dev->old.quorum && at->dev->quorum_computed.borrowed)
+		hold_io(at);
+}
+
 /*
  * A second Primary starts no generation when it loses a node without a good
  * disk. It would go on with a disk that lacks our writes, and a third node
@@ -1202,6 +1214,7 @@ void drbd_state_sanitize_io(struct drbd_state_vector *s, unsigned int flags)
 	apply_rule_to_devs(s, flags, enforce_quorum);
 	apply_rule_to_peers(s, flags, end_forced_out);
 	apply_rule_to_peers(s, flags, hold_for_lost_voter);
+	apply_rule_to_devs(s, flags, hold_for_borrowed_quorum);
 	apply_rule_to_peers(s, flags, hold_for_lost_primary);
 	apply_rule_to_peers(s, flags, fence_with_regained_data);
 	suspend_without_data(s);
