@@ -124,6 +124,7 @@ enum drbd_confirm {
 struct drbd_incoming {
 	/* position of the last started write in the peer's write stream */
 	struct drbd_dagtag_received dagtag;
+	u64 dagtag_until;	/* jiffies; see drbd_lost_primaries() */
 	struct list_head order; /* the peer's writes, in arrival order */
 	u32 writes;		/* their number */
 	u32 pages;		/* pages held by them */
@@ -140,7 +141,6 @@ struct drbd_incoming {
 	struct work_struct work;
 	struct timer_list ack_timer;	/* limits the delay of a barrier ack */
 	u64 hold_until;		/* jiffies; see drbd_epoch_disk_gone() */
-	u64 dagtag_until;	/* jiffies; see drbd_lost_primaries() */
 
 	/* ring buffer, indexed by serial number modulo its size */
 	struct drbd_incoming_epoch epochs[DRBD_INCOMING_EPOCHS];
