@@ -877,6 +877,21 @@ static bool drbd_may_leave(const struct drbd_state_vector *s)
 }
 
 /*
+ * That ko-count does not run while the Primary holds its I/O for our vote. So
+ * leave after twice the time, if other nodes have the data of each volume.
+ */
+static bool drbd_may_leave_late(const struct drbd_state_vector *s)
+{
+	unsigned int d;
+
+	for (d = 0; d < s->ndev; d++) {
+		if (drbd_state_stale_peers(s, d) == U64_MAX)
+			return false;
+	}
+	return s->old.role == DRBD_ROLE_SECONDARY;
+}
+
+/*
  * A node whose disk hangs still answers pings, but soon stops voting, and then
  * blocks all cluster-wide changes. Let a Secondary leave. Returns true if the
  * disk needs to be checked again.
@@ -886,16 +901,18 @@ static bool drbd_hung_secondary_check(struct drbd_device *dev)
 	struct drbd_resource *res = dev->res;
 	struct drbd_connection *conn;
 	u64 since;
+	bool late;
 
 	scoped_guard(spinlock_irq, &res->st.lock) {
 		if (!dev->backing || READ_ONCE(dev->backing->fail_tracked))
 			return false;
 		since = drbd_backing_progress(dev->backing);
-		if (!since || !drbd_may_leave(&res->st.s))
+		late = !drbd_may_leave(&res->st.s);
+		if (!since || (late && !drbd_may_leave_late(&res->st.s)))
 			return since;
 	}
 	drbd_for_each_connection(res, conn) {
-		u64 limit = drbd_net_timeout(conn);
+		u64 limit = drbd_net_timeout(conn) << late;
 
 		/* A handshake blocks the other nodes as well. */
 		if (!limit || get_jiffies_64() - since <= limit ||

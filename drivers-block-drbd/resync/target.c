@@ -91,6 +91,8 @@ static void drbd_rs_target_csum_read_done(struct drbd_rs *rs)
 	rs->bio = NULL;
 	drbd_rs_put_pages(rs);
 	rs->digest_size = max(size, 0);
+	/* The time that our own disk took is not the fault of the source. */
+	rs->pd->resync.stalled_since = get_jiffies_64();
 	/* The resync may have ended in the meantime. */
 	if (!drbd_repl_is_target(drbd_pd_repl(rs->pd)))
 		drbd_target_event(rs, DRBD_RS_LOST);
