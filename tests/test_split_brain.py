@@ -69,6 +69,8 @@ def follows(lab, resource, winner, before):
     assert resource.data_checksums() == [before[winner]] * MEMBERS
     for node in lab:
         assert set(calls(node)) == {"initial-split-brain"}, node.name
+        victim = "the peer" if node.number == winner else "this node"
+        assert node.sh("dmesg | grep 'split brain, ' | tail -n 1").strip().endswith(f"discarding the changes of {victim}"), node.name
 
 
 def standalone(lab, resource, before, events):

@@ -249,6 +249,11 @@ void drbd_handshake_compare(struct drbd_peer_device *pd, bool attach,
 	}
 	spin_unlock_irq(&dev->res->st.lock);
 	drbd_log_uuid_decision(pd, h, &r->d);
+	if (r->notices & DRBD_HS_INITIAL_SPLIT_BRAIN &&
+	    r->outcome == DRBD_OUTCOME_CONNECT)
+		drbd_warn(pd, "split brain, resolved: discarding the changes of %s\n",
+			  drbd_strategy_is_target(r->d.strategy) ? "this node" :
+								   "the peer");
 	kfree(h);
 	drbd_handshake_handle_notices(pd, notices | r->notices);
 }

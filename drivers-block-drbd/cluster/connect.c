@@ -76,7 +76,8 @@ static int drbd_conn_start_handshake(struct drbd_connection *conn)
 
 /*
  * Run the helpers for the @notices of a UUID comparison. A helper may outlast
- * twopc-timeout, so further attempts to connect do not repeat it.
+ * twopc-timeout, so further attempts to connect do not repeat it. A split brain
+ * counts as a new one if either current UUID has changed.
  */
 void drbd_run_handshake_helpers(struct drbd_peer_device *pd,
 				unsigned int notices)
@@ -85,6 +86,11 @@ void drbd_run_handshake_helpers(struct drbd_peer_device *pd,
 	struct drbd_resource *res = conn->res;
 
 	if (drbd_conn_cstate(conn) < DRBD_C_CONNECTED) {
+		u64 uuids = pd->told.current_uuid ^ pd->uuids.current_uuid;
+
+		if (!drbd_uuid_equal(uuids, pd->notified_uuids))
+			pd->notified &= ~DRBD_HS_INITIAL_SPLIT_BRAIN;
+		pd->notified_uuids = uuids;
 		notices &= ~pd->notified;
 		if (notices & DRBD_HS_MAYBE_UNUSED)
 			pd->unused_since = jiffies;

@@ -878,17 +878,20 @@ static bool drbd_may_leave(const struct drbd_state_vector *s)
 
 /*
  * That ko-count does not run while the Primary holds its I/O for our vote. So
- * leave after twice the time, if other nodes have the data of each volume.
+ * leave a transaction after twice the time, if other nodes have the data of
+ * each volume.
  */
-static bool drbd_may_leave_late(const struct drbd_state_vector *s)
+static bool drbd_may_leave_late(struct drbd_resource *res)
 {
+	const struct drbd_state_vector *s = &res->st.s;
 	unsigned int d;
 
 	for (d = 0; d < s->ndev; d++) {
 		if (drbd_state_stale_peers(s, d) == U64_MAX)
 			return false;
 	}
-	return s->old.role == DRBD_ROLE_SECONDARY;
+	return s->old.role == DRBD_ROLE_SECONDARY &&
+	       drbd_twopc_in_progress(res);
 }
 
 /*
@@ -908,7 +911,7 @@ static bool drbd_hung_secondary_check(struct drbd_device *dev)
 			return false;
 		since = drbd_backing_progress(dev->backing);
 		late = !drbd_may_leave(&res->st.s);
-		if (!since || (late && !drbd_may_leave_late(&res->st.s)))
+		if (!since || (late && !drbd_may_leave_late(res)))
 			return since;
 	}
 	drbd_for_each_connection(res, conn) {

@@ -182,8 +182,7 @@ static bool drbd_rs_blocks_write(struct list_head *requests)
 	struct drbd_rs *rs;
 
 	list_for_each_entry(rs, requests, entry) {
-		if (!rs->pending || rs->iv.waiting ||
-		    rs->r.state == DRBD_RS_READING)
+		if (!rs->pending || rs->iv.waiting)
 			continue;
 		while ((iv = drbd_interval_next(rs->pd->dev, rs->iv.first,
 						rs->bytes, iv))) {

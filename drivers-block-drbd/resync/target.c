@@ -91,8 +91,6 @@ static void drbd_rs_target_csum_read_done(struct drbd_rs *rs)
 	rs->bio = NULL;
 	drbd_rs_put_pages(rs);
 	rs->digest_size = max(size, 0);
-	/* The time that our own disk took is not the fault of the source. */
-	rs->pd->resync.stalled_since = get_jiffies_64();
 	/* The resync may have ended in the meantime. */
 	if (!drbd_repl_is_target(drbd_pd_repl(rs->pd)))
 		drbd_target_event(rs, DRBD_RS_LOST);
@@ -156,6 +154,7 @@ static void drbd_rs_target_send(struct drbd_rs *rs)
 {
 	drbd_interval_advance(rs->pd->dev, &rs->iv,
 			      DRBD_INTERVAL_READY_TO_SEND);
+	drbd_rs_set_pending(rs, true);
 	drbd_rs_queue_send(rs, drbd_rs_send_request);
 }
 
@@ -762,7 +761,6 @@ static bool drbd_rs_make_request(struct drbd_peer_device *pd,
 		r->no_more = false;
 		r->outstanding++;
 		r->in_flight += range->size >> SECTOR_SHIFT;
-		drbd_rs_set_pending(rs, true);
 		drbd_target_event(rs, DRBD_RS_START);
 	}
 	spin_unlock_irq(&res->st.lock);

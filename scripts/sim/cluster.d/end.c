@@ -34,11 +34,35 @@ static void demote_job(struct life *life, void *force)
 	node_demote(life, force);
 }
 
+static void set_redundancy(struct life *life, int disks)
+{
+	struct drbd_res_opts opts = { .quorum_min_redundancy = disks };
+	struct drbd_option_change change = { .values = &opts };
+
+	for (int i = 0; i < drbd_res_options.count; i++)
+		if (!strcmp(drbd_res_options.options[i].name, "quorum-minimum-redundancy"))
+			change.given = BIT_ULL(i);
+	ADMIN(life, NONE, NONE, resource_options, &change);
+}
+
 static void force_job(struct life *life, void *unused)
 {
+	int rv, redundancy = world.res_opts.quorum_min_redundancy;
+	bool lowered;
+
 	judge_force(life->node);
-	if (succeeded(ADMIN(life, NONE, NONE, primary, true)))
+	rv = ADMIN(life, NONE, NONE, primary, true);
+	lowered = rv == DRBD_SS_NO_QUORUM && redundancy;
+	if (lowered) {
+		set_redundancy(life, 0);
+		rv = ADMIN(life, NONE, NONE, primary, true);
+	}
+	if (succeeded(rv))
 		app_read_back(life, 32);
+	if (lowered) {
+		node_demote(life, false);
+		set_redundancy(life, redundancy);
+	}
 }
 
 static void audit_job(struct life *life, void *unused)
