@@ -101,9 +101,12 @@ static void diskless_rotate_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, needs_uuid(f, row->intentional), row->rotate);
 	/* Only the UUIDs of an UpToDate peer count. */
 	if (row->rotate && row->absent_uuid == T) {
-		f->env.peer[1].disk = DRBD_D_CONSISTENT;
+		f->env.peer[1].disk = DRBD_D_INCONSISTENT;
 		KUNIT_EXPECT_FALSE(test, needs_uuid(f, row->intentional));
 	}
+	/* A peer that gets no writes may have become UpToDate unnoticed. */
+	f->env.peer[1].disk = DRBD_D_CONSISTENT;
+	KUNIT_EXPECT_TRUE(test, needs_uuid(f, row->intentional));
 }
 
 static void diskless_rotate_unknown_test(struct kunit *test)

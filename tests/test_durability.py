@@ -163,34 +163,17 @@ def test_peer_reboots_while_it_is_fenced(cluster):
     finish(lab, resource)
 
 
-@pytest.mark.parametrize("policy,state", [("detach", "Diskless"), pytest.param("pass_on", "Inconsistent", marks=long)])
-def test_failed_flush_of_a_secondary(cluster, policy, state):
-    """Its disk loses the write that it has completed. The resync brings it back."""
+@pytest.mark.parametrize("policy", ["detach", "pass_on"])
+def test_failed_flush_of_a_secondary(cluster, policy):
+    """Its disk loses the write that it has completed, and is detached with any policy. The resync brings it back."""
     lab, resource = bring_up(cluster)
     lab[1].sh(f"drbdsetup disk-options 0 --on-io-error={policy} && {HOLD}")
     lab[0].sh(f"{WRITE} conv=nocreat", 60)
     wait_for_flush(lab[1])
     lab[1].sh("dd if=/dev/zero of=/dev/vda bs=4k count=1 oflag=direct conv=nocreat && echo 0 $(blockdev --getsz /dev/vda) "
               f"flakey /dev/vda 0 0 1 1 error_writes | dmsetup load flushes && {RELEASE}")
-    lab[1].wait_until(f"dmesg | grep -E 'disk\\( .* -> {state} '")
-    lab[1].dm_behave("flushes", "/dev/vda")
-    if view(resource, lab[1])[1] == ["Diskless"]:
-        lab[1].wait_until("drbdadm attach r0")
-    in_sync(lab, resource)
-    close(resource)
-    resource.secondary(lab[0])
-    assert_identical(resource)
-    finish(lab, resource)
-
-
-@long
-def test_flushes_of_a_secondary_keep_failing(cluster):
-    """With pass_on, each failure costs the connection. The resync that follows ends that, by a detach."""
-    lab, resource = bring_up(cluster)
-    lab[1].sh("drbdsetup disk-options 0 --on-io-error=pass_on && echo 0 $(blockdev --getsz /dev/vda) "
-              f"flakey /dev/vda 0 0 1 1 error_writes | dmsetup load flushes && {RELEASE}")
-    lab[0].sh(f"{WRITE} conv=nocreat,fsync", 60)
-    wait_view(resource, lab[1], lambda seen: seen[1] == ["Diskless"], "keeps its disk")
+    lab[1].wait_until("dmesg | grep -E 'disk\\( .* -> Diskless '")
+    assert "UpToDate -> Inconsistent" not in lab[1].sh("dmesg | grep -F local-io-error")
     lab[1].dm_behave("flushes", "/dev/vda")
     lab[1].wait_until("drbdadm attach r0")
     in_sync(lab, resource)

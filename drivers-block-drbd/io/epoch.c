@@ -91,30 +91,16 @@ static void drbd_epoch_disk_gone(struct drbd_peer_device *pd)
 		drbd_reconnect(conn, "disk is gone with unflushed writes");
 }
 
-/* Is there a Primary, this node included, other than the peer of @conn? */
-static bool drbd_other_primary(struct drbd_connection *conn)
-{
-	const struct drbd_state_vector *s = &conn->res->st.s;
-	unsigned int c;
-
-	for (c = 0; c < s->nconn; c++) {
-		if (s->conn[c].node_id != conn->node_id &&
-		    s->conn[c].old.peer_role == DRBD_ROLE_PRIMARY)
-			return true;
-	}
-	return s->old.role == DRBD_ROLE_PRIMARY;
-}
-
 /*
  * A disk that fails a flush may have lost any write since the previous one. The
  * protocol has no negative ack for an epoch, so the connection is dropped,
  * which makes the peer mark all unconfirmed writes out of sync.
- * That does not cover resync data, or the writes of another Primary.
+ * That does not cover resync data, the writes of another Primary, or pages of
+ * the bitmap, so the disk has to be detached.
  */
 static void drbd_handle_flush_error(struct drbd_peer_device *pd, int err)
 {
 	struct drbd_device *dev = pd->dev;
-	bool others;
 
 	drbd_err_ratelimited(dev, "local disk FLUSH FAILED with status %d\n",
 			     err);
@@ -127,18 +113,7 @@ static void drbd_handle_flush_error(struct drbd_peer_device *pd, int err)
 		drbd_epoch_disk_gone(pd);
 		return;
 	}
-	scoped_guard(spinlock_irqsave, &dev->res->st.lock) {
-		bool inconsistent = drbd_req_disk(dev) == DRBD_D_INCONSISTENT;
-
-		/* The loss of the connection may have ended a resync. */
-		others = drbd_io_state(dev)->sync_target ||
-			 (inconsistent && !drbd_incoming_connected(pd->conn)) ||
-			 drbd_other_primary(pd->conn);
-	}
-	if (others)
-		drbd_handle_lost_cache(dev);
-	else
-		drbd_handle_io_error(dev);
+	drbd_handle_lost_cache(dev);
 	drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
 }
 

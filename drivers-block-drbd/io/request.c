@@ -172,7 +172,6 @@ static void drbd_io_state_update(struct drbd_device *dev)
 		const struct drbd_pd_vals *pd = &sp->old;
 		enum drbd_write_send_mode mode = drbd_route_write(pd);
 
-		io->sync_target |= drbd_repl_is_target(pd->repl);
 		if (mode == DRBD_SEND_DATA)
 			io->send_data |= drbd_node_mask(s->conn[c].node_id);
 		else if (mode == DRBD_SEND_OUT_OF_SYNC)

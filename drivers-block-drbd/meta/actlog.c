@@ -205,18 +205,19 @@ static int drbd_al_write_transaction(struct drbd_device *dev)
 	struct drbd_backing *backing = dev->backing;
 	struct drbd_actlog *log = &dev->actlog;
 	bool no_flush = READ_ONCE(backing->no_flush);
-	blk_opf_t flush = REQ_FUA;
 	int err;
 
 	if (log->plan.evicts || !log->durable) {
 		err = drbd_flush_before_md(backing) ?:
-		      drbd_al_write_evicted(dev);
+		      drbd_al_write_evicted(dev) ?: drbd_md_flush(backing);
 		if (err)
 			return err;
-		flush |= REQ_PREFLUSH;
+		/* A flush succeeds if one just before it has lost the cache. */
+		if (READ_ONCE(backing->bitmap_failed))
+			return -EIO;
 	}
 	guard(mutex)(&backing->io);
-	err = drbd_al_write_block(dev, flush);
+	err = drbd_al_write_block(dev, REQ_FUA);
 	log->durable = !no_flush && !READ_ONCE(backing->no_flush);
 	return err;
 }

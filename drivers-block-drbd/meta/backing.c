@@ -525,7 +525,7 @@ int drbd_md_read(struct drbd_backing *backing, u64 sector)
 				REQ_OP_READ | REQ_META | REQ_PRIO);
 }
 
-/* Make completed bitmap writes durable. */
+/* Make completed metadata writes durable. */
 int drbd_md_flush(struct drbd_backing *backing)
 {
 	if (backing->no_flush)

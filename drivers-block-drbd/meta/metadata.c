@@ -622,6 +622,24 @@ int drbd_md_sync(struct drbd_device *dev)
 }
 
 /*
+ * Apply md-flushes; the caller holds a disk reference. Later writes rely on the
+ * metadata that was written while it was off, and may not cause another flush.
+ */
+void drbd_md_set_flushes(struct drbd_device *dev, bool flushes)
+{
+	struct drbd_backing *backing = dev->backing;
+	bool was_off = backing->no_flush;
+
+	WRITE_ONCE(backing->no_flush, !flushes);
+	if (!flushes || !was_off)
+		return;
+	/* Wait for a block that is being written without REQ_FUA. */
+	guard(mutex)(&backing->io);
+	if (drbd_md_flush(backing))
+		drbd_fail_disk(dev);
+}
+
+/*
  * A node that loses an Outdated or Inconsistent peer neither fences it nor
  * counts it for quorum. So call this before a peer can take the disk for one of
  * these. It writes the superblock if that still says otherwise, and fails if

@@ -745,7 +745,6 @@ static int commit_disk_options(struct drbd_device *dev,
 	spin_unlock_irq(&dev->res->st.lock);
 	if (rv == DRBD_NO_ERROR)
 		drbd_resync_after_end();
-	dev->backing->no_flush = !conf->md_flushes;
 	dev->backing->flush_data = drbd_disk_flushes(conf);
 	dev->backing->timeout = conf->disk_timeout * HZ / 10;
 	drbd_disk_timeout_start(dev);
@@ -792,6 +791,7 @@ static int drbd_adm_disk_opts(struct drbd_cmd *cmd,
 	if (!drbd_get_ldev(dev))
 		return DRBD_ERR_NO_DISK;
 	rv = change_disk_options(cmd, dev, change);
+	drbd_md_set_flushes(dev, dev->disk_conf.md_flushes);
 	drbd_write_order_update(res);
 	drbd_put_ldev(dev);
 	if (rv != DRBD_NO_ERROR)

@@ -61,7 +61,6 @@ struct drbd_io_state {
 	bool unstable;		/* new requests wait */
 	bool accessible;	/* our disk or that of a peer is UpToDate */
 	bool quorate;		/* it and all open volumes have quorum */
-	bool sync_target;	/* of any peer */
 	enum drbd_disk disk;
 	u64 stale;		/* all nodes except the UpToDate peers */
 	u64 send_data;		/* peers that get the data of a write */

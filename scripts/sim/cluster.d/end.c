@@ -209,13 +209,20 @@ static bool come_to_rest(bool keep_primary, const char *when)
 
 static struct node *winner, *victim;
 
+/* Was the victim on the side of the winner? It may stay Outdated until it meets the others; see "Fencing with more than two disks". */
+static bool stays_fenced(int vol)
+{
+	return world.net_conf.fencing_policy && victim->view.vol[vol].disk == DRBD_D_OUTDATED && victim->view.connected != victim->peers &&
+	       drbd_uuid_equal(disk_current_uuid(victim, vol), disk_current_uuid(winner, vol));
+}
+
 static const char *why_not_discarded(void)
 {
 	judge_observe();
 	for_each_volume(v)
 		if (winner->view.vol[v].repl[victim->id] != DRBD_R_ESTABLISHED ||
 		    victim->view.vol[v].repl[winner->id] != DRBD_R_ESTABLISHED ||
-		    (!no_disk(victim, v) && victim->view.vol[v].disk != DRBD_D_UP_TO_DATE))
+		    (!no_disk(victim, v) && victim->view.vol[v].disk != DRBD_D_UP_TO_DATE && !stays_fenced(v)))
 			return UNREST("discard-my-data does not end a split brain", "n%d/%d against n%d", victim->id, v,
 				      winner->id);
 	return NULL;

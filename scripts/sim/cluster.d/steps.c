@@ -8,6 +8,7 @@
 #include "world.h"
 
 #include "state/quorum_rules.h"
+#include "state/resource.h"
 
 struct step {
 	const struct verb *verb;
@@ -591,6 +592,11 @@ static void do_outdate(struct life *life, struct step *s)
 
 static void do_invalidate(struct life *life, struct step *s)
 {
+	/* It would queue behind that command, and a promotion that fences the peers makes this the last good disk. */
+	while (world.net_conf.fencing_policy && !life->dead && life->res && mutex_is_locked(&life->res->admin))
+		sim_sleep(10 * MSEC);
+	if (life->dead)
+		return;
 	GIVE_UP(life, s->node, s->vol, NONE, invalidate, &(struct drbd_invalidate_parms){ DRBD_UNSET, !flag(s, "marked") });
 }
 
