@@ -99,6 +99,7 @@ static const struct rows_field rows_fields[] = {
 	ROWS_CONF("writable", 'D', 'B', drbd_state_dev, writable),
 	ROWS_CONF("idle", 'D', 'B', drbd_state_dev, idle),
 	ROWS_CONF("outdated", 'D', 'B', drbd_state_dev, outdated),
+	ROWS_CONF("missed_write", 'D', 'B', drbd_state_dev, missed_write),
 	ROWS_CONF("unregistered", 'D', 'B', drbd_state_dev, unregistered),
 	ROWS_CONF("call_local_io_error", 'D', 'B', drbd_state_dev, call_local_io_error),
 	ROWS_VAL("pdsk", 'P', 'D', drbd_pd_vals, disk),

@@ -277,6 +277,22 @@ void drbd_new_uuid_used(struct drbd_device *dev, u64 uuid, u64 acked)
 	queue_work(drbd_wait_wq, &dev->confirm_work);
 }
 
+/*
+ * A write has completed without the local disk. An 8.4 peer starts the new
+ * generation for us, and its ack can overtake that UUID. So the exposed UUID
+ * does not show that the disk is stale.
+ */
+void drbd_note_missed_write_84(struct drbd_device *dev)
+{
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_state_dev *sd = drbd_req_state(dev);
+
+	lockdep_assert_held(&st->lock);
+
+	if (sd && st->s.nconn == 1 && drbd_state_conn_is_84(&st->s.conn[0]))
+		sd->missed_write = true;
+}
+
 void drbd_new_uuid_confirm_work(struct work_struct *work)
 {
 	drbd_md_sync(container_of(work, struct drbd_device, confirm_work));

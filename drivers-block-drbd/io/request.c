@@ -444,6 +444,8 @@ static void drbd_req_use_generation(struct drbd_req *req)
 	u64 acked = drbd_req_acked_peers(req);
 
 	drbd_new_uuid_used(req->dev, req->uuid, acked);
+	if (!(req->r.state & DRBD_REQ_LOCAL_OK))
+		drbd_note_missed_write_84(req->dev);
 	/* Do not hide the loss of our own writes by giving up their UUID. */
 	if (drbd_uuid_equal(exposed->created, req->dev->uuids.exposed) &&
 	    drbd_epoch_reached(req->epoch, exposed->epoch))

@@ -698,6 +698,8 @@ static void drbd_change_update_history(struct drbd_states *st)
 		if (disk == DRBD_D_DISKLESS &&
 		    drbd_state_escapes_fencing(&st->s, i))
 			dev->outdate_missed = true;
+		if (disk >= DRBD_D_INCONSISTENT)
+			dev->missed_write = false;
 		if (disk == DRBD_D_UP_TO_DATE || disk == DRBD_D_DISKLESS)
 			dev->was_up_to_date = disk == DRBD_D_UP_TO_DATE;
 		/* Others may go on without it, unless it only reconciles. */

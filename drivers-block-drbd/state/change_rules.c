@@ -205,6 +205,9 @@ static enum drbd_disk negotiated_disk(const struct rule_ctx *at)
 		return DRBD_D_DETACHING;
 	if (target)
 		return DRBD_D_INCONSISTENT;
+	/* It needs a resync, whatever UUIDs an 8.4 peer has sent so far. */
+	if (at->dev->missed_write && at->s->new.role == DRBD_ROLE_PRIMARY)
+		return DRBD_D_DETACHING;
 	/*
 	 * We began a generation during the attach, so it has no writes yet. A
 	 * source must stay UpToDate, as its target is about to be Inconsistent.

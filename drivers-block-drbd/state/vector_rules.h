@@ -216,6 +216,7 @@ struct drbd_state_dev {
 	bool unlogged_writes;
 	bool outdated;		/* the outdate command is still in force */
 	bool outdate_missed;	/* it was to be outdated while detached */
+	bool missed_write;	/* see drbd_note_missed_write_84() */
 	u64 newer_at_attach;	/* see drbd_attach_newer_peers() */
 	bool unregistered;	/* the device is being deleted */
 	bool disks_changed;	/* the last change may move data around */
