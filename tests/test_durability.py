@@ -2,7 +2,7 @@
 
 import pytest
 from conftest import DISKS
-from test_control_plane import NET, established, finish, long, skip_initial_sync, start_fresh, view, wait_view
+from test_control_plane import NET, established, finish, long, skip_initial_sync, start_fresh, wait_view
 from test_data_plane import FAST, assert_identical, in_sync
 
 from drbdlab import Resource
