@@ -973,8 +973,11 @@ static bool drbd_disk_timeout_check(struct drbd_device *dev)
 	spin_lock_irq(&dev->res->st.lock);
 	/* A Failed disk can hang too. Watch until its I/O has been aborted. */
 	watch = dev->backing && !READ_ONCE(dev->backing->fail_tracked);
+	/* Metadata I/O has no timeout if it began before the option was set. */
 	expired = watch &&
 		  (drbd_io_expired(dev, limit, drbd_oldest_local_io(dev)) ||
+		   drbd_io_expired(dev, limit,
+				   drbd_backing_progress(dev->backing)) ||
 		   drbd_io_expired(dev, limit,
 				   drbd_tracked_io_oldest(dev->backing)));
 	spin_unlock_irq(&dev->res->st.lock);

@@ -438,6 +438,13 @@ bool drbd_generation_lock(struct drbd_device *dev)
 	return true;
 }
 
+/* A failed flush may have lost data or bits since the bitmap was written. */
+static bool drbd_md_settled(struct drbd_device *dev)
+{
+	return dev->md_settled == dev->md_changes &&
+	       !READ_ONCE(dev->backing->bitmap_failed);
+}
+
 /* The flags to write now; @all is false if some must wait for the bitmap. */
 static u32 drbd_md_storable_flags(struct drbd_device *dev, bool *all)
 {
@@ -445,7 +452,7 @@ static u32 drbd_md_storable_flags(struct drbd_device *dev, bool *all)
 	int d = drbd_states_dev(st, dev->volume);
 	u32 wanted = d < 0 ? dev->sb.flags : st->s.dev[d].md_flags;
 	u32 flags = drbd_md_flags_to_store(dev->sb.flags, wanted,
-					   dev->md_settled == dev->md_changes);
+					   drbd_md_settled(dev));
 
 	lockdep_assert_held(&dev->res->st.lock);
 
@@ -498,8 +505,7 @@ static void drbd_md_fill_superblock(struct drbd_device *dev)
 	lockdep_assert_held(&dev->res->st.lock);
 
 	/* Until the bitmap is written, drbd_md_resync_peers() needs this. */
-	if (!(sb->flags & DRBD_MDF_CONSISTENT) &&
-	    dev->md_settled != dev->md_changes)
+	if (!(sb->flags & DRBD_MDF_CONSISTENT) && !drbd_md_settled(dev))
 		keep = DRBD_MDF_PEER_CONNECTED;
 	sb->current_uuid = dev->uuids.current_uuid;
 	sb->members = dev->res->st.s.old.members;
@@ -556,10 +562,12 @@ int drbd_md_write_superblock(struct drbd_device *dev,
 			     struct drbd_backing *backing, bool moving)
 {
 	bool up_to_date, consistent;
+	u32 log_needed;
 	int err = 0;
 
 	moving |= backing->torn;
 	spin_lock_irq(&dev->res->st.lock);
+	log_needed = dev->sb.flags & DRBD_MDF_PRIMARY_IND;
 	dev->md_dirty = moving;
 	drbd_md_fill_superblock(dev);
 	/* Until the detach, any write can make a slot incomplete. */
@@ -582,6 +590,7 @@ int drbd_md_write_superblock(struct drbd_device *dev,
 	if (err) {
 		guard(spinlock_irq)(&dev->res->st.lock);
 		dev->md_dirty = true;
+		dev->sb.flags |= log_needed;
 	} else {
 		WRITE_ONCE(dev->md_up_to_date, up_to_date);
 		WRITE_ONCE(dev->md_consistent, consistent);
