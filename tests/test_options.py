@@ -168,7 +168,9 @@ def test_write_ordering_options(cluster):
     node.sh("drbdsetup secondary r0; drbdsetup detach 0; drbdmeta 0 v09 /dev/vda internal apply-al; "
             "drbdsetup attach 0 /dev/vda /dev/vda internal; drbdsetup primary r0")
     assert status(node)["devices"][0]["written"] == 0
-    assert ("F", "F") in metadata_writes("", 1)
+    # The first transaction after an attach follows a flush, and has FUA.
+    assert ("", "F") in metadata_writes("", 1)
+    assert re.search(r"block_bio_queue: \S+ FW\w* \d+ \+ 0 .*\n.*block_bio_queue: \S+ WF\w*M", node.sh(f"cat {EVENTS}/trace"))
 
     # The weakest method of any volume counts, whichever volume that is.
     node.sh("set -e; drbdmeta --force 1 v09 /dev/vdb internal create-md 1; drbdsetup new-minor r0 1 1; "

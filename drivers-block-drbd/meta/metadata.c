@@ -441,7 +441,7 @@ bool drbd_generation_lock(struct drbd_device *dev)
 /* A failed flush may have lost data or bits since the bitmap was written. */
 static bool drbd_md_settled(struct drbd_device *dev)
 {
-	return dev->md_settled == dev->md_changes &&
+	return dev->md_settled == dev->md_changes && dev->backing &&
 	       !READ_ONCE(dev->backing->bitmap_failed);
 }
 
