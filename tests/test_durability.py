@@ -208,14 +208,17 @@ def test_failed_flush_of_a_sync_target(cluster):
 
 
 def test_failed_flush_as_a_primary_detaches(cluster):
-    """No write follows the detach. Still, the disk that has lost its cache returns as a sync target."""
+    """A new generation starts although no write follows, and the disk that has lost its cache returns as a sync target."""
     lab, resource = bring_up(cluster)
     block = "dd if=/dev/vda bs=4k count=1 iflag=direct status=none | sha256sum"
     lab[0].sh(f"{WRITE} conv=nocreat", 60)
     written = lab[0].sh(block)
     lab[0].sh("dd if=/dev/zero of=/dev/vda bs=4k count=1 oflag=direct conv=nocreat && echo 0 $(blockdev --getsz /dev/vda) "
               f"flakey /dev/vda 0 0 1 1 error_writes | dmsetup load flushes && {RELEASE}")
+    current = "drbdadm get-gi r0 | cut -c 1-15"
+    before = lab[1].sh(current).strip()
     lab[0].sh("drbdadm detach r0", 60)
+    lab[1].wait_until(f"{current} | grep -v {before}")
     lab[0].dm_behave("flushes", "/dev/vda")
     lab[0].wait_until("drbdadm attach r0")
     in_sync(lab, resource)
