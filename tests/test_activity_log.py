@@ -82,17 +82,18 @@ def test_hot_writes_pass_cold_ones_on_the_peer(cluster):
 
 @long
 def test_transactions(cluster):
-    """Only the first one and those that evict have a preflush, and a sequential writer needs few."""
+    """Only the first one and those that evict follow a flush, and a sequential writer needs few."""
     node = bring_up(cluster, 1)[0][0]
     write(node)
     node.sh(f"echo 1 > {EVENTS}/events/block/block_bio_queue/enable")
     meta = node.sh("dmsetup info -c --noheadings -o major,minor --separator , meta").strip()
 
     def blocks_for(extents):
-        """Whether each transaction, which is written with FUA, has a preflush."""
+        """Whether each transaction, which is written with FUA, follows a flush."""
         node.sh(f"echo > {EVENTS}/trace; for e in {' '.join(map(str, extents))}; do "
                 f"dd if=/dev/zero of=/dev/drbd0 bs=4k count=1 seek=$((e * {EXTENT})) oflag=direct || exit; done")
-        return [bool(f) for f in re.findall(rf"block_bio_queue: {meta} (F?)WF", node.sh(f"cat {EVENTS}/trace"))]
+        bios = re.findall(rf"block_bio_queue: {meta} (FW|WF)", node.sh(f"cat {EVENTS}/trace"))
+        return [before == "FW" for before, bio in zip(["", *bios], bios) if bio == "WF"]
 
     assert blocks_for(range(2, 2 * SLOTS + 6, 2)) == [False] * (SLOTS - 1) + [True] * 3
     ahead = range(2 * SLOTS + 10, 3 * SLOTS)
