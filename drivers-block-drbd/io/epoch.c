@@ -900,7 +900,7 @@ int drbd_got_peer_ack(struct drbd_connection *conn, u32 number, int volume,
 		}
 		drbd_new_uuid_used(req->pd->dev, req->uuid, nodes);
 		drbd_peer_req_update_bitmap(req, true, nodes, &cache);
-		/* A disk that fails a discard stays UpToDate, and counts it. */
+		/* A failed discard advances the dagtag of an UpToDate disk. */
 		conn->res->skipped[conn->node_id] |=
 			req->failed ? U64_MAX : ~nodes;
 		drbd_peer_req_free(req);

@@ -212,7 +212,7 @@ static int drbd_al_write_transaction(struct drbd_device *dev)
 		      drbd_al_write_evicted(dev) ?: drbd_md_flush(backing);
 		if (err)
 			return err;
-		/* A flush succeeds if one just before it has lost the cache. */
+		/* An earlier flush may have failed and dropped the cache. */
 		if (READ_ONCE(backing->bitmap_failed))
 			return -EIO;
 	}
