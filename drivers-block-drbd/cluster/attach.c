@@ -1098,7 +1098,7 @@ void drbd_volume_release_disk(struct work_struct *work)
 		drbd_md_sync_backing(dev, backing);
 		/* After a failed flush, the disk has to get a resync. */
 		if (disk == DRBD_D_DETACHING && !READ_ONCE(backing->aborted) &&
-		    READ_ONCE(backing->bitmap_failed))
+		    READ_ONCE(backing->writes_lost))
 			drbd_volume_new_uuid(dev, false);
 		drbd_set_disk_state(dev, DRBD_D_DISKLESS, DRBD_CHG_HARD,
 				    "go-diskless", NULL);

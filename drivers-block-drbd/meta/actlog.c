@@ -213,7 +213,7 @@ static int drbd_al_write_transaction(struct drbd_device *dev)
 		if (err)
 			return err;
 		/* An earlier flush may have failed and dropped the cache. */
-		if (READ_ONCE(backing->bitmap_failed))
+		if (READ_ONCE(backing->writes_lost))
 			return -EIO;
 	}
 	guard(mutex)(&backing->io);

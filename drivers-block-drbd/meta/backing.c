@@ -224,11 +224,11 @@ static int drbd_md_io_submit_wait(struct drbd_backing *backing,
 	if (err)
 		return err;
 	err = blk_status_to_errno(io->bio.bi_status);
-	if (err && empty && !READ_ONCE(backing->bitmap_failed))
+	if (err && empty && !READ_ONCE(backing->writes_lost))
 		drbd_err(backing->minor, "cannot flush %pg: %d\n", bdev, err);
 	/* Data may be lost with the cache, so no cleared bit may be written. */
 	if (err && flush)
-		WRITE_ONCE(backing->bitmap_failed, true);
+		WRITE_ONCE(backing->writes_lost, true);
 	bio_uninit(&io->bio);
 	return err;
 }
@@ -557,7 +557,7 @@ static u64 drbd_bm_page_sector(const struct drbd_backing *backing,
 
 static bool drbd_bm_io_failed(struct drbd_backing *backing)
 {
-	return READ_ONCE(backing->bitmap_failed) || READ_ONCE(backing->aborted);
+	return READ_ONCE(backing->writes_lost) || READ_ONCE(backing->aborted);
 }
 
 static void drbd_bm_io_end(struct bio *bio)
@@ -569,7 +569,7 @@ static void drbd_bm_io_end(struct bio *bio)
 		if (!drbd_bm_io_failed(backing))
 			WRITE_ONCE(backing->bitmap_error,
 				   blk_status_to_errno(bio->bi_status));
-		WRITE_ONCE(backing->bitmap_failed, true);
+		WRITE_ONCE(backing->writes_lost, true);
 	}
 	bio_put(bio);
 	drbd_md_io_end(backing, &backing->bitmap_pending);

@@ -170,7 +170,7 @@ static int drbd_resize_move_md(struct drbd_resize_ctx *ctx)
 	 * it, or rely on pages that only the new location has.
 	 */
 	if (err) {
-		WRITE_ONCE(backing->bitmap_failed, true);
+		WRITE_ONCE(backing->writes_lost, true);
 		dev->actlog.error = -EIO;
 	}
 	if (err && !overlaps) {

@@ -99,7 +99,7 @@ struct drbd_backing {
 	struct bio_set bitmap_bios;
 	mempool_t bitmap_copies;	/* of the pages being written */
 	unsigned int bitmap_pending;	/* bios in flight */
-	bool bitmap_failed;	/* all further bitmap I/O fails */
+	bool writes_lost;	/* all further bitmap I/O fails */
 	int bitmap_error;	/* of the first failed bio, until logged */
 	struct mutex flush_io;	/* protects flush */
 	struct drbd_md_io flush;

@@ -442,7 +442,7 @@ bool drbd_generation_lock(struct drbd_device *dev)
 static bool drbd_md_settled(struct drbd_device *dev)
 {
 	return dev->md_settled == dev->md_changes && dev->backing &&
-	       !READ_ONCE(dev->backing->bitmap_failed);
+	       !READ_ONCE(dev->backing->writes_lost);
 }
 
 /* The flags to write now; @all is false if some must wait for the bitmap. */
@@ -763,7 +763,7 @@ void drbd_handle_io_error(struct drbd_device *dev)
  */
 void drbd_handle_lost_cache(struct drbd_device *dev)
 {
-	WRITE_ONCE(dev->backing->bitmap_failed, true);
+	WRITE_ONCE(dev->backing->writes_lost, true);
 	drbd_fail_disk(dev);
 }
 
