@@ -336,6 +336,7 @@ void drbd_resync_request_recheck(struct drbd_device *dev);
 void drbd_resync_request_work(struct work_struct *work);
 bool drbd_disk_is_newest(struct drbd_device *dev);
 void drbd_exposed_go_back(struct drbd_device *dev, u64 uuid);
+bool drbd_exposed_resume(struct drbd_peer_device *pd);
 bool drbd_data_worth_a_reconnect(struct drbd_device *dev);
 void drbd_note_raised_rival(struct drbd_device *dev, int node, int primary);
 bool drbd_rival_report_pending(struct drbd_device *dev);

@@ -709,23 +709,55 @@ static bool drbd_leave_bits_to_recheck(struct drbd_peer_device *pd, u32 sources)
  *
  * A disk with that flag also loses against all peers that have stayed up. So do
  * not ask those if it has just been @resynced from a disk without the flag.
+ * The same goes for UpToDate peers while fencing keeps this disk Outdated.
  */
-static bool drbd_crash_would_loop(struct drbd_peer_device *pd, bool resynced)
+static bool drbd_crash_would_loop(struct drbd_peer_device *pd, bool resynced,
+				  u32 sources)
 {
 	u64 winner = DRBD_UUID_FLAG_CRASHED_PRIMARY |
 		     (resynced ? DRBD_UUID_FLAG_RECONNECT : 0);
 	struct drbd_device *dev = pd->dev;
 	const struct drbd_state_pd *sp;
+	enum drbd_disk disk;
 
 	guard(spinlock_irq)(&dev->res->st.lock);
 	sp = drbd_pd_state(pd);
-	return sp && sp->old.disk == drbd_req_disk(dev) &&
-	       (sp->old.disk == DRBD_D_CONSISTENT ||
-		sp->old.disk == DRBD_D_OUTDATED) &&
+	disk = drbd_req_disk(dev);
+	if (!sp || (disk != DRBD_D_CONSISTENT && disk != DRBD_D_OUTDATED) ||
+	    !drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.current_uuid) ||
+	    !(drbd_volume_uuid_flags(pd) & DRBD_UUID_FLAG_CRASHED_PRIMARY))
+		return false;
+	if (sp->old.disk == DRBD_D_UP_TO_DATE)
+		return sources && dev->outdated;
+	return sp->old.disk == disk && pd->uuids.flags & winner;
+}
+
+static bool drbd_wins_by_lost_quorum(struct drbd_peer_device *pd)
+{
+	return pd->uuids.flags & DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM &&
 	       drbd_uuid_equal(pd->uuids.current_uuid,
-			       dev->uuids.current_uuid) &&
-	       drbd_volume_uuid_flags(pd) & DRBD_UUID_FLAG_CRASHED_PRIMARY &&
-	       pd->uuids.flags & winner;
+			       pd->dev->uuids.current_uuid);
+}
+
+/*
+ * Likewise for two peers that have lost quorum as Primary, and are still
+ * without it: do not ask one after a resync from the other, in @sources, unless
+ * it has the better disk.
+ */
+static bool drbd_lost_quorum_would_loop(struct drbd_peer_device *pd,
+					unsigned long sources)
+{
+	struct drbd_peer_device *source;
+	int node;
+
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	for_each_set_bit(node, &sources, DRBD_NODES) {
+		source = drbd_device_peer(pd->dev, node);
+		if (source && source->state.disk >= pd->state.disk &&
+		    drbd_wins_by_lost_quorum(source))
+			return drbd_wins_by_lost_quorum(pd);
+	}
+	return false;
 }
 
 static void drbd_peer_device_effect(struct drbd_peer_device *pd,
@@ -742,7 +774,8 @@ static void drbd_peer_device_effect(struct drbd_peer_device *pd,
 	case DRBD_DO_SEND_UUIDS:
 		resynced = e->arg == DRBD_EFFECT_GOT_STABLE &&
 			   drbd_leave_bits_to_recheck(pd, e->detail);
-		if (drbd_crash_would_loop(pd, resynced)) {
+		if (drbd_crash_would_loop(pd, resynced, e->detail) ||
+		    drbd_lost_quorum_would_loop(pd, e->detail)) {
 			drbd_send_uuids(pd, 0);
 			break;
 		}

@@ -547,7 +547,8 @@ bool drbd_exposed_revert(struct drbd_peer_device *pd, struct drbd_uuid_env *env)
 
 		if (!peer->uuids || peer->no_bitmap)
 			continue;
-		if (drbd_peer_has_uuid(peer->uuids, dev->uuids.exposed))
+		if (drbd_diskless_peer_follows(&dev->uuids, peer->uuids,
+					       &dev->exposed))
 			return false;
 		/* Of several unused generations, keep the newest on a disk. */
 		if (drbd_uuid_connected(peer) &&
@@ -700,14 +701,13 @@ static noinline_for_stack bool drbd_peer_lagged(struct drbd_peer_device *pd)
 static noinline_for_stack bool
 drbd_outdated_by_peer(struct drbd_peer_device *pd)
 {
-	struct drbd_device *dev = pd->dev;
 	struct drbd_uuid_env env;
 
-	guard(spinlock_irq)(&dev->res->st.lock);
-	drbd_volume_uuid_env(dev, &env);
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	drbd_volume_uuid_env(pd->dev, &env);
 	return pd->state.disk == DRBD_D_DISKLESS &&
 	       env.peer[pd->conn->node_id].uuids &&
-	       drbd_uuid_outdated_at_connect(&dev->uuids, &env,
+	       drbd_uuid_outdated_at_connect(&pd->dev->uuids, &env,
 					     pd->conn->node_id, pd->state.role,
 					     pd->told_disk, pd->hs_outdate);
 }
@@ -719,15 +719,14 @@ drbd_outdated_by_peer(struct drbd_peer_device *pd)
 static bool drbd_handshake_arm_relabel(struct drbd_peer_device *pd,
 				       bool relabel)
 {
-	int node = pd->conn->node_id;
 	struct drbd_state_pd *sp;
 
 	guard(spinlock_irq)(&pd->dev->res->st.lock);
 	sp = drbd_pd_state(pd);
 	if (sp)
 		sp->predecessor_armed = relabel;
-	return drbd_diskless_check_sent(&pd->dev->exposed, node, relabel,
-					pd->uuids.current_uuid);
+	return drbd_diskless_check_sent(&pd->dev->exposed, pd->conn->node_id,
+					relabel, pd->uuids.current_uuid);
 }
 
 static bool drbd_handshake_complete(struct drbd_connection *conn)
@@ -985,7 +984,6 @@ static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 					const struct drbd_wire_state *state)
 {
 	struct drbd_connection *conn = pd->conn;
-	struct drbd_resource *res = conn->res;
 	struct drbd_handshake_result r = {
 		.outcome = DRBD_OUTCOME_CONNECT,
 		.repl = DRBD_R_ESTABLISHED,
@@ -1007,9 +1005,11 @@ static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 		drbd_handshake_compare(pd, false, &r);
 	else if (drbd_handshake_is_dry_run(conn))
 		r.outcome = DRBD_OUTCOME_DISCONNECT;
+	else if (drbd_exposed_resume(pd))
+		r.outcome = DRBD_OUTCOME_RETRY;
 	else if (!drbd_conn_is_84(conn) &&
-		 drbd_diskless_must_compare(READ_ONCE(res->st.s.old.role), disk,
-					    state->disk))
+		 drbd_diskless_must_compare(READ_ONCE(conn->res->st.s.old.role),
+					    disk, state->disk))
 		relabel = drbd_compare_exposed(pd);
 	/* Even after an abort, go on: the UUID fix in @r has been applied. */
 	drbd_handshake_store_result(pd, &r);

@@ -221,6 +221,9 @@ bool drbd_uuid_rotation_crossed(const struct drbd_uuids *ids,
 	if (env->disk != DRBD_D_UP_TO_DATE ||
 	    drbd_peer_has_uuid(view, ids->current_uuid))
 		return false;
+	/* We have merged two UUIDs. @from has gone on, and gets another sum. */
+	if (ids->creator == ids->self && env->role != DRBD_ROLE_PRIMARY)
+		return false;
 	if (primaries & drbd_node_mask(ids->creator) &&
 	    (creator->disk == DRBD_D_DISKLESS ||
 	     drbd_peer_is_past(creator, view->current_uuid)))

@@ -259,6 +259,31 @@ void drbd_exposed_go_back(struct drbd_device *dev, u64 uuid)
 }
 
 /*
+ * Undo drbd_exposed_go_back() for @pd, if this Primary has no data otherwise.
+ * Returns true if it did, so that the handshake has to be repeated.
+ */
+bool drbd_exposed_resume(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+
+	scoped_guard(spinlock_irq, &st->lock) {
+		if (st->s.old.role != DRBD_ROLE_PRIMARY || dev->reverted_to ||
+		    drbd_req_disk(dev) != DRBD_D_DISKLESS ||
+		    drbd_io_state(dev)->accessible || !pd->uuids_valid ||
+		    pd->state.disk < DRBD_D_OUTDATED ||
+		    !drbd_diskless_may_resume(&dev->uuids, &pd->uuids,
+					      &dev->exposed))
+			return false;
+		drbd_uuid_set_exposed(&dev->uuids, pd->uuids.current_uuid,
+				      DRBD_ROLE_PRIMARY);
+		dev->exposed.unused = dev->uuids.exposed;
+	}
+	drbd_uuids_reevaluate_state(pd, true);
+	return true;
+}
+
+/*
  * Is this volume without data, and may a connection be dropped to get it? Not
  * if that could fail the requests of another volume, which still works.
  */

@@ -223,7 +223,8 @@ static bool twopc_is_repeated_connect(struct drbd_resource *res,
  * After the loss of a Primary, our disk is Consistent until an empty
  * transaction has ended, but the initiator may still take it for UpToDate: our
  * vote can overtake the P_STATE. If it has no good disk itself, it would become
- * Primary and write to ours, which would not adopt its new current UUID.
+ * Primary and write to ours, which would not adopt its new current UUID. Its
+ * PREPARE can overtake its own P_STATE too, so trust only a disk it raises.
  */
 static bool twopc_promotion_too_early(struct drbd_resource *res,
 				      const struct drbd_twopc_msg *msg)
@@ -237,7 +238,8 @@ static bool twopc_promotion_too_early(struct drbd_resource *res,
 		return false;
 	for (d = 0; d < s->ndev; d++) {
 		if (s->dev[d].old.disk == DRBD_D_CONSISTENT &&
-		    drbd_state_pd(s, d, c)->new.disk < DRBD_D_UP_TO_DATE)
+		    (drbd_state_pd(s, d, c)->new.disk < DRBD_D_UP_TO_DATE ||
+		     !(msg->mask & DRBD_STATE_DISK)))
 			return true;
 	}
 	return false;
@@ -262,6 +264,26 @@ twopc_promotes_stale_data(struct drbd_resource *res,
 			stale &= drbd_node_mask(msg->initiator);
 		if ((stale || drbd_uuid_stale_for_source(&env, msg->initiator)) &&
 		    drbd_uuid_stable(&env))
+			return true;
+	}
+	return false;
+}
+
+/*
+ * This Primary has no data, so the data that the initiator reaches may be that
+ * of a successor. As a second Primary, it would lead us to that generation.
+ */
+static bool twopc_promotes_past_us(struct drbd_resource *res,
+				   const struct drbd_twopc_msg *msg)
+{
+	const struct drbd_state_vector *s = &res->st.s;
+	unsigned int d;
+
+	if (s->old.role != DRBD_ROLE_PRIMARY || msg->mask & DRBD_STATE_DISK ||
+	    drbd_twopc_role_value(msg) != DRBD_ROLE_PRIMARY)
+		return false;
+	for (d = 0; d < s->ndev; d++) {
+		if (!drbd_state_has_good_data(s, d, DRBD_OLD))
 			return true;
 	}
 	return false;
@@ -324,6 +346,8 @@ enum drbd_rv drbd_twopc_check_remote(struct drbd_resource *res,
 		rv = DRBD_SS_IN_TRANSIENT_STATE;
 	if (rv == DRBD_SS_SUCCESS && twopc_promotes_stale_data(res, msg))
 		rv = DRBD_SS_IN_TRANSIENT_STATE;
+	if (rv == DRBD_SS_SUCCESS && twopc_promotes_past_us(res, msg))
+		rv = DRBD_SS_TWO_PRIMARIES;
 	if (rv == DRBD_SS_SUCCESS && twopc_verify_too_early(res, msg))
 		rv = DRBD_SS_RESYNC_RUNNING;
 	if (rv < DRBD_SS_SUCCESS && !twopc_is_repeated_connect(res, msg) &&

@@ -128,6 +128,20 @@ static u64 drbd_uuid_failing_creator(const struct drbd_uuid_env *env, int node)
 }
 
 /*
+ * Mask of such a creator of our UUID, if @pd has left it behind too. @pd may
+ * not list it as weak yet, but its disk has failed before the next UUID.
+ */
+static u64 drbd_uuid_failed_creator(struct drbd_peer_device *pd)
+{
+	const struct drbd_uuids *ids = &pd->dev->uuids;
+
+	if (!ids->slots[ids->creator].uuid ||
+	    !drbd_uuid_is_valid(pd->uuids.bitmap[ids->creator]))
+		return 0;
+	return pd->dev->failing_creator & drbd_node_mask(ids->creator);
+}
+
+/*
  * The new UUID from @pd may have crossed our current one, which is from another
  * Primary. Each can be on disks that miss the writes of the other's creator.
  * Returns the mask of the disks that lack writes of our generation, but may
@@ -191,6 +205,7 @@ static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 	if (env.disk == DRBD_D_OUTDATED &&
 	    pd->state.pdsk == DRBD_D_INCONSISTENT)
 		weak |= drbd_node_mask(dev->res->node_id);
+	weak |= drbd_uuid_failed_creator(pd);
 	/* If disks are @behind, take a successor of @uuid to stay ahead. */
 	behind = drbd_uuid_false_equals(&dev->uuids, &env, weak);
 	/*
@@ -230,6 +245,9 @@ static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 			drbd_uuid_failing_creator(&env, pd->conn->node_id);
 		dev->md_dirty = true;
 		dev->left_out = 0;
+		/* The UUID of a lost Primary lists even that one as weak. */
+		if (env.peer[pd->conn->node_id].role != DRBD_ROLE_PRIMARY)
+			dev->uuids.attached = dev->uuids.current_uuid;
 		/* A Primary passes the UUID on until it is really confirmed. */
 		if (next == uuid && env.role != DRBD_ROLE_PRIMARY)
 			dev->uuid_sender = drbd_node_mask(pd->conn->node_id);
@@ -709,6 +727,7 @@ static unsigned int drbd_adjust_uuid_actions(struct drbd_peer_device *pd,
 {
 	struct drbd_device *dev = pd->dev;
 	int node = pd->conn->node_id;
+	u64 weak = got->node_mask | drbd_uuid_failed_creator(pd);
 	u64 theirs;
 
 	/* The peer's last P_STATE says UpToDate, but the next one will not. */
@@ -728,7 +747,7 @@ static unsigned int drbd_adjust_uuid_actions(struct drbd_peer_device *pd,
 		todo &= ~(DRBD_RECV_CANCEL_ROTATE | DRBD_RECV_EXPOSE_LATER);
 	/* The choice is only free if both UUIDs leave the same disks behind. */
 	if (todo & DRBD_RECV_NEW_CURRENT &&
-	    !drbd_uuid_left_by_one(pd, env, got->node_mask, &theirs) &&
+	    !drbd_uuid_left_by_one(pd, env, weak, &theirs) &&
 	    !theirs && drbd_uuid_rotation_crossed(&dev->uuids, env, node)) {
 		todo &= ~DRBD_RECV_NEW_CURRENT;
 		dev->md_dirty |=

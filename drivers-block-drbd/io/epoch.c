@@ -114,7 +114,12 @@ static void drbd_handle_flush_error(struct drbd_peer_device *pd, int err)
 		return;
 	}
 	drbd_handle_lost_cache(dev);
-	drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
+	/* A disconnect would split two Primaries, so rely on the log too. */
+	if (READ_ONCE(dev->res->st.s.old.role) == DRBD_ROLE_PRIMARY &&
+	    !drbd_conn_is_84(pd->conn))
+		drbd_epoch_disk_gone(pd);
+	else
+		drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
 }
 
 /* Flag in &drbd_incoming.flushes: the last flush to complete queues the work */

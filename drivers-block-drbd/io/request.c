@@ -1391,8 +1391,7 @@ void drbd_req_mark_in_flight(struct drbd_peer_device *pd)
 
 	list_for_each_entry(req, &dev->res->writes, writes) {
 		if (req->dev != dev || !req->r.size ||
-		    drbd_request_ok_nodes(&req->r, dev->res->node_id) &
-		    drbd_node_mask(node))
+		    drbd_request_peer_confirmed(&req->r, node))
 			continue;
 		drbd_oos_update_peer(dev, node, req->sector, req->r.size, true);
 		if (!(req->r.net[node] & DRBD_REQ_NET_QUEUED))

@@ -599,6 +599,17 @@ static bool req_peer_has_write(const struct drbd_request *req, int node)
 	       !(away && req->state & DRBD_REQ_IN_DOUBT);
 }
 
+/*
+ * Has @node said that it has the write? With protocol A, that takes the barrier
+ * ack. Until then, a P_NEG_ACK may follow, even from before its last attach.
+ */
+bool drbd_request_peer_confirmed(const struct drbd_request *req, int node)
+{
+	return req_peer_has_write(req, node) &&
+	       req->net[node] & (DRBD_REQ_NET_DONE | DRBD_REQ_EXP_RECV_ACK |
+				 DRBD_REQ_EXP_WRITE_ACK);
+}
+
 /* Mask of the nodes that have a finished write, for P_PEER_ACK */
 u64 drbd_request_ok_nodes(const struct drbd_request *req, int own_id)
 {

@@ -158,6 +158,7 @@ u32 drbd_request_payload(const struct drbd_request *req);
 bool drbd_request_receive(struct drbd_request *req, int node, bool begin);
 u32 drbd_request_event(struct drbd_request *req, enum drbd_request_event event,
 		       int node, bool hold);
+bool drbd_request_peer_confirmed(const struct drbd_request *req, int node);
 u64 drbd_request_ok_nodes(const struct drbd_request *req, int own_id);
 u64 drbd_request_sent_nodes(const struct drbd_request *req);
 bool drbd_request_in_progress(const struct drbd_request *req);

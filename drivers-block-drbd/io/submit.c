@@ -264,8 +264,7 @@ static void drbd_req_local_complete(struct bio *bio)
 	    (!drbd_error_is_request_fault(error) ||
 	     drbd_req_is_replicated(req)))
 		drbd_handle_request_error(dev, req->op);
-	/* After an abort, this disk may lack writes that have completed. */
-	if (!op_is_write(req->op) && READ_ONCE(dev->backing->aborted))
+	if (!op_is_write(req->op) && drbd_backing_stale(dev->backing))
 		error = -EIO;
 	bio_put(bio);
 	req->local = NULL;
@@ -1335,8 +1334,7 @@ static bool drbd_direct_read_retry(struct drbd_device *dev, struct bio *master,
 		else
 			drbd_handle_io_error(dev);
 	}
-	/* See drbd_req_local_complete(). */
-	bad |= READ_ONCE(dev->backing->aborted);
+	bad |= drbd_backing_stale(dev->backing);
 	guard(spinlock_irqsave)(&dev->res->st.lock);
 	io = drbd_io_state(dev);
 	if (bad)

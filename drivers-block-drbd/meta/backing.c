@@ -555,18 +555,13 @@ static u64 drbd_bm_page_sector(const struct drbd_backing *backing,
 	       (u64)page * (DRBD_BM_PAGE_SIZE >> SECTOR_SHIFT);
 }
 
-static bool drbd_bm_io_failed(struct drbd_backing *backing)
-{
-	return READ_ONCE(backing->writes_lost) || READ_ONCE(backing->aborted);
-}
-
 static void drbd_bm_io_end(struct bio *bio)
 {
 	struct drbd_backing *backing = bio->bi_private;
 
 	if (bio->bi_status) {
 		/* The waiter logs it; the device may be gone after an abort. */
-		if (!drbd_bm_io_failed(backing))
+		if (!drbd_backing_stale(backing))
 			WRITE_ONCE(backing->bitmap_error,
 				   blk_status_to_errno(bio->bi_status));
 		WRITE_ONCE(backing->writes_lost, true);
@@ -621,7 +616,7 @@ static int drbd_bm_io_wait(struct drbd_backing *backing, unsigned int depth,
 
 	drbd_md_io_wait(backing, drbd_meta_bdev(backing),
 			&backing->bitmap_pending, depth);
-	if (!drbd_bm_io_failed(backing))
+	if (!drbd_backing_stale(backing))
 		return 0;
 	err = xchg(&backing->bitmap_error, 0);
 	if (err)
@@ -717,7 +712,7 @@ static bool drbd_bm_batch_fill(struct drbd_bm_batch *batch,
 
 	lockdep_assert_held(&batch->backing->bitmap_io);
 	while (pages->start < pages->end &&
-	       !drbd_bm_io_failed(batch->backing)) {
+	       !drbd_backing_stale(batch->backing)) {
 		spin_lock_irq(batch->lock);
 		pages->end = min_t(u64, pages->end, bm->layout.pages);
 		end = min(pages->start + DRBD_BM_STEP_BITS, pages->end);
@@ -747,7 +742,7 @@ static int drbd_bm_batch_write(struct drbd_bm_batch *batch)
 	blk_start_plug(&plug);
 	while ((bio = bio_list_pop(&batch->bios))) {
 		drbd_md_io_start(backing, &backing->bitmap_pending);
-		if (drbd_bm_io_failed(backing) ||
+		if (drbd_backing_stale(backing) ||
 		    drbd_fault(backing->minor, DRBD_FAULT_MD_WRITE))
 			bio_io_error(bio);
 		else

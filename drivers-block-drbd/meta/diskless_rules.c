@@ -391,6 +391,19 @@ bool drbd_diskless_unused_since(const struct drbd_uuids *ids,
 		drbd_uuid_equal(exposed->last_used, uuid));
 }
 
+/*
+ * Does the peer have the exposed generation, or a later one? A disk that has
+ * gone back from an unused one still lists that in its history.
+ */
+bool drbd_diskless_peer_follows(const struct drbd_uuids *ids,
+				const struct drbd_peer_uuids *view,
+				const struct drbd_exposed_uuid *exposed)
+{
+	return drbd_peer_has_uuid(view, ids->exposed) &&
+	       !(exposed_is_unused(ids, exposed, DRBD_ROLE_PRIMARY) &&
+		 drbd_uuid_equal(view->current_uuid, exposed->last_used));
+}
+
 /* This node's last UUID has no writes, and the peer continued without it. */
 static bool unused_uuid_superseded(const struct drbd_uuids *ids,
 				   const struct drbd_peer_uuids *view,
@@ -420,7 +433,7 @@ bool drbd_diskless_peer_ahead(const struct drbd_uuids *ids,
 	return !drbd_uuid_unset(ids->exposed) &&
 	       !drbd_uuid_equal(view->current_uuid, ids->exposed) &&
 	       !drbd_uuid_equal(view->current_uuid, ids->announced) &&
-	       (drbd_peer_has_uuid(view, ids->exposed) ||
+	       (drbd_diskless_peer_follows(ids, view, exposed) ||
 		unused_uuid_superseded(ids, view, exposed, DRBD_ROLE_PRIMARY));
 }
 
@@ -530,6 +543,21 @@ bool drbd_diskless_uuid_is_lost(const struct drbd_uuids *ids,
 }
 
 /*
+ * A Primary has gone back to its last used generation, and no write has
+ * succeeded since. Does the peer have one of the generations that it gave up?
+ * Such a disk is no successor, and it may be the only one left.
+ */
+bool drbd_diskless_may_resume(const struct drbd_uuids *ids,
+			      const struct drbd_peer_uuids *view,
+			      const struct drbd_exposed_uuid *exposed)
+{
+	return exposed->unused && !exposed->unacked &&
+	       drbd_uuid_equal(ids->exposed, exposed->last_used) &&
+	       (drbd_uuid_equal(view->current_uuid, exposed->unused) ||
+		uuid_list_has(exposed->also_unused, view->current_uuid));
+}
+
+/*
  * Go back to @uuid. If that is an unused generation too, the disk that has it
  * may give it up as well, so it must remain possible to go back further.
  */
@@ -581,7 +609,7 @@ drbd_diskless_compare(const struct drbd_uuids *ids,
 		return DRBD_EXPOSED_ADOPT;
 	if (drbd_uuid_equal(view->current_uuid, ids->exposed))
 		return DRBD_EXPOSED_SAME;
-	if (drbd_peer_has_uuid(view, ids->exposed))
+	if (drbd_diskless_peer_follows(ids, view, exposed))
 		return newer;
 	if (drbd_diskless_newer_peers(ids, env, peer))
 		return DRBD_EXPOSED_OUTDATED;

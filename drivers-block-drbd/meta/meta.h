@@ -99,7 +99,7 @@ struct drbd_backing {
 	struct bio_set bitmap_bios;
 	mempool_t bitmap_copies;	/* of the pages being written */
 	unsigned int bitmap_pending;	/* bios in flight */
-	bool writes_lost;	/* all further bitmap I/O fails */
+	bool writes_lost;	/* a flush or bitmap I/O has failed */
 	int bitmap_error;	/* of the first failed bio, until logged */
 	struct mutex flush_io;	/* protects flush */
 	struct drbd_md_io flush;
@@ -132,6 +132,12 @@ static inline struct block_device *
 drbd_meta_bdev(const struct drbd_backing *backing)
 {
 	return file_bdev(backing->meta);
+}
+
+/* May the disk lack completed writes? Reads and bitmap I/O must then fail. */
+static inline bool drbd_backing_stale(const struct drbd_backing *backing)
+{
+	return READ_ONCE(backing->writes_lost) || READ_ONCE(backing->aborted);
 }
 
 struct drbd_backing *drbd_backing_open(const char *data, const char *meta,

@@ -561,13 +561,16 @@ static void drbd_md_mark_moving(struct drbd_sb *sb)
 int drbd_md_write_superblock(struct drbd_device *dev,
 			     struct drbd_backing *backing, bool moving)
 {
+	bool lost = READ_ONCE(backing->writes_lost);
 	bool up_to_date, consistent;
+	unsigned long sources;
 	u32 log_needed;
-	int err = 0;
+	int node, err = 0;
 
 	moving |= backing->torn;
 	spin_lock_irq(&dev->res->st.lock);
 	log_needed = dev->sb.flags & DRBD_MDF_PRIMARY_IND;
+	sources = drbd_md_resync_peers(&dev->sb);
 	dev->md_dirty = moving;
 	drbd_md_fill_superblock(dev);
 	/* Until the detach, any write can make a slot incomplete. */
@@ -586,12 +589,18 @@ int drbd_md_write_superblock(struct drbd_device *dev,
 	drbd_sb_encode(&dev->sb, dev->disk_conf.bitmap, backing->block);
 	err = err ?: drbd_md_write(backing, backing->area.superblock,
 				   REQ_PREFLUSH | REQ_FUA);
-	/* Until the disk is Failed, no other sync may report success. */
-	if (err) {
+	/*
+	 * Until the disk is Failed, no other sync may report success. If a
+	 * concurrent flush has failed, the next one has to set the flags again.
+	 */
+	if (err || lost != READ_ONCE(backing->writes_lost)) {
 		guard(spinlock_irq)(&dev->res->st.lock);
 		dev->md_dirty = true;
 		dev->sb.flags |= log_needed;
-	} else {
+		for_each_set_bit(node, &sources, DRBD_NODES)
+			dev->sb.peers[node].flags |= DRBD_MDF_PEER_CONNECTED;
+	}
+	if (!err) {
 		WRITE_ONCE(dev->md_up_to_date, up_to_date);
 		WRITE_ONCE(dev->md_consistent, consistent);
 	}
@@ -747,10 +756,14 @@ void drbd_fail_hung_disk(struct drbd_device *dev)
 		drbd_fail_disk(dev);
 }
 
-/* Apply on-io-error after a data I/O error. Any context. */
+/*
+ * Apply on-io-error after a data I/O error. A disk that is about to fail keeps
+ * its state for the next attach. Needs a disk reference. Any context.
+ */
 void drbd_handle_io_error(struct drbd_device *dev)
 {
-	if (READ_ONCE(dev->disk_conf.on_io_error) == DRBD_IO_ERROR_PASS_ON)
+	if (READ_ONCE(dev->disk_conf.on_io_error) == DRBD_IO_ERROR_PASS_ON &&
+	    !READ_ONCE(dev->backing->writes_lost))
 		drbd_degrade_disk(dev, DRBD_D_INCONSISTENT);
 	else
 		drbd_fail_disk(dev);

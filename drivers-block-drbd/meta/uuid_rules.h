@@ -208,6 +208,9 @@ void drbd_diskless_adopt(struct drbd_uuids *ids,
 			 enum drbd_node_role role);
 bool drbd_diskless_uuid_is_lost(const struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, int from);
+bool drbd_diskless_may_resume(const struct drbd_uuids *ids,
+			      const struct drbd_peer_uuids *view,
+			      const struct drbd_exposed_uuid *exposed);
 void drbd_diskless_revert(struct drbd_uuids *ids,
 			  struct drbd_exposed_uuid *exposed, u64 uuid,
 			  enum drbd_node_role role);
@@ -230,6 +233,9 @@ void drbd_exposed_use_earlier(struct drbd_exposed_uuid *exposed, u64 uuid);
 bool drbd_diskless_unused_since(const struct drbd_uuids *ids,
 				const struct drbd_exposed_uuid *exposed,
 				u64 uuid);
+bool drbd_diskless_peer_follows(const struct drbd_uuids *ids,
+				const struct drbd_peer_uuids *view,
+				const struct drbd_exposed_uuid *exposed);
 bool drbd_diskless_peer_ahead(const struct drbd_uuids *ids,
 			      const struct drbd_peer_uuids *view,
 			      const struct drbd_exposed_uuid *exposed);

@@ -245,6 +245,9 @@ static void drbd_payload_endio(struct bio *clone)
 
 	if (drbd_tracked_io_end(payload->backing, &payload->io)) {
 		payload->bio.bi_status = clone->bi_status;
+		if (bio_op(clone) == REQ_OP_READ &&
+		    drbd_backing_stale(payload->backing))
+			payload->bio.bi_status = BLK_STS_IOERR;
 		payload->bio.bi_end_io(&payload->bio);
 	}
 	drbd_payload_free(&payload->bio);

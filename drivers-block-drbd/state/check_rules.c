@@ -365,8 +365,12 @@ static enum drbd_rv check_repl_transition(const struct check_ctx *at)
 	enum drbd_repl old = at->pd->old.repl, new = at->pd->new.repl;
 	bool starts = repl_starts_sync(new) || drbd_repl_is_verify(new);
 
-	/* The command may be retried after the connection is lost. */
-	if (at->flags & DRBD_CHG_CLUSTER_WIDE)
+	/*
+	 * The command may be retried after the connection is lost. A request of
+	 * the peer may have crossed our report that we are Ahead.
+	 */
+	if (at->flags & DRBD_CHG_CLUSTER_WIDE ||
+	    (at->flags & DRBD_CHG_PREPARE && old > DRBD_R_ESTABLISHED))
 		starts |= new == DRBD_R_WF_BITMAP_S || new == DRBD_R_WF_BITMAP_T;
 	if ((drbd_repl_is_source(old) && new == DRBD_R_WF_BITMAP_S) ||
 	    (drbd_repl_is_target(old) && new == DRBD_R_WF_BITMAP_T))

@@ -30,6 +30,7 @@ struct disk_request {
 	struct port *port;
 	struct bio *bio;
 	bool flushed, applied;
+	bool loses_cache;
 };
 
 static const u8 zero_page[PAGE_SIZE];
@@ -279,6 +280,8 @@ static void request_advance(struct sim_event *event)
 			rq->flushed = true;
 			if (request_fails(rq, FAIL_FLUSH)) {
 				rq->applied = true;
+				rq->loses_cache = world.lossy;
+				r->losing_cache += rq->loses_cache;
 				if (world.lossy)
 					store_drop_cache(rq->port->store);
 			} else {
@@ -288,7 +291,12 @@ static void request_advance(struct sim_event *event)
 		}
 		sim_event_after(event, draw_delay(world.disk_latency / 2) + life->node->disk_lag);
 		return;
+	} else if (r->losing_cache && bio_op(bio) == REQ_OP_READ) {
+		/* No driver could tell that a read is stale before the failure is reported. */
+		sim_event_after(event, world.disk_latency / 2 + 1);
+		return;
 	}
+	r->losing_cache -= rq->loses_cache;
 	list_del(&rq->list);
 	free(rq);
 	bio_endio(bio);

@@ -228,6 +228,13 @@ static const char *why_not_discarded(void)
 	return NULL;
 }
 
+/* A node whose disconnect waits for another command reports the split brain again. That must not end the wait. */
+static const char *why_still_busy(void)
+{
+	world.split_brain = false;
+	return why_busy();
+}
+
 /* Until the handlers of the old connection have ended, connect is refused. They may still report the same split brain. */
 static const char *why_not_apart(void)
 {
@@ -258,8 +265,7 @@ static bool resolve_split_brain(void)
 			job_start(n->life, "resume", unpause_job, NULL);
 		}
 		sim_sleep(5 * SEC);
-		world.split_brain = false;
-		why = wait_for(why_busy, 60 * SEC);
+		why = wait_for(why_still_busy, 60 * SEC);
 		/* A promotion that was still running has left a Primary without peers. The second round demotes it. */
 		for_each_member(n)
 			if (!round && n->view.primary && !(demoted & ID(n)))
@@ -394,6 +400,9 @@ static void finish(void)
 			sim_sleep(20 * SEC);
 			judge_each_side_equal();
 		}
+		/* With protocol A, a completed write may not have reached any disk yet. */
+		sim_sleep(SEC);
+		judge_wait_for_backlog();
 		if (!world.discarded)
 			judge_both_sides_kept();
 		fine = resolve_split_brain();

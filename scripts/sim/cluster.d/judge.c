@@ -391,7 +391,7 @@ static void check_tracked(const struct io *w)
 		if (at == NONE || disk_stamp(n->vol[w->vol].data, at, false) == STAMP_GARBAGE)
 			continue;
 		ids = uuids_of(n, w->vol);
-		if (drbd_uuid_equal(ids->current_uuid, n->vol[w->vol].restored_uuid))
+		if (drbd_uuid_equal(ids->current_uuid, n->vol[w->vol].restored_uuid) || n->vol[w->vol].losing_cache)
 			continue;
 		if (drbd_uuid_equal(ids->current_uuid, uuid) || drbd_uuid_in_history(ids->history, uuid))
 			expect_on(n, w, false, "write not tracked", "in its generation");
@@ -1326,11 +1326,13 @@ void judge_disk_write(struct node *n, int vol, u32 stamp)
 
 /*
  * With protocols A and B, the peers may still be storing writes that have completed. Without a resync, nothing else writes to their
- * disks, and each write gets a second at most.
+ * disks, and each write gets a second at most. A full activity log also waits for peer-ack-delay.
  */
 void judge_wait_for_backlog(void)
 {
-	for (u32 left = PROTOCOL == DRBD_PROTOCOL_C ? 0 : n_ios; left && sim_now() < world.progress + SEC; left--)
+	u64 patience = SEC + world.res_opts.peer_ack_delay * MSEC;
+
+	for (u32 left = PROTOCOL == DRBD_PROTOCOL_C ? 0 : n_ios; left && sim_now() < world.progress + patience; left--)
 		sim_sleep(SEC);
 }
 

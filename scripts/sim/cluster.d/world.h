@@ -70,6 +70,7 @@ struct replica {
 	u64 data_sectors;
 	int armed[DISK_FAULTS];		/* so many requests are to fail */
 	bool faulty;			/* has failed or been given up, and its state does not say so yet */
+	int losing_cache;		/* flushes that have dropped the cache, and have yet to complete with their error */
 	bool only_flush_failed;		/* that does not release it from its promises */
 	bool outdated;			/* by a command; only a new handshake undoes that */
 	bool io_error;			/* @faulty because a request has failed */
