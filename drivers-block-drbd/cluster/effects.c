@@ -709,7 +709,7 @@ static bool drbd_leave_bits_to_recheck(struct drbd_peer_device *pd, u32 sources)
  *
  * A disk with that flag also loses against all peers that have stayed up. So do
  * not ask those if it has just been @resynced from a disk without the flag.
- * The same goes for UpToDate peers while fencing keeps this disk Outdated.
+ * Nor ask an UpToDate peer if a resync from @sources leaves this disk fenced.
  */
 static bool drbd_crash_would_loop(struct drbd_peer_device *pd, bool resynced,
 				  u32 sources)

@@ -221,7 +221,7 @@ bool drbd_uuid_rotation_crossed(const struct drbd_uuids *ids,
 	if (env->disk != DRBD_D_UP_TO_DATE ||
 	    drbd_peer_has_uuid(view, ids->current_uuid))
 		return false;
-	/* We have merged two UUIDs. @from has gone on, and gets another sum. */
+	/* A UUID that a Secondary has merged from two yields to a later one. */
 	if (ids->creator == ids->self && env->role != DRBD_ROLE_PRIMARY)
 		return false;
 	if (primaries & drbd_node_mask(ids->creator) &&

@@ -224,7 +224,7 @@ static bool twopc_is_repeated_connect(struct drbd_resource *res,
  * transaction has ended, but the initiator may still take it for UpToDate: our
  * vote can overtake the P_STATE. If it has no good disk itself, it would become
  * Primary and write to ours, which would not adopt its new current UUID. Its
- * PREPARE can overtake its own P_STATE too, so trust only a disk it raises.
+ * disk state here may be stale too, unless the PREPARE itself sets it.
  */
 static bool twopc_promotion_too_early(struct drbd_resource *res,
 				      const struct drbd_twopc_msg *msg)

@@ -245,7 +245,7 @@ static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 			drbd_uuid_failing_creator(&env, pd->conn->node_id);
 		dev->md_dirty = true;
 		dev->left_out = 0;
-		/* The UUID of a lost Primary lists even that one as weak. */
+		/* It is the UUID of a lost Primary, which may still have it. */
 		if (env.peer[pd->conn->node_id].role != DRBD_ROLE_PRIMARY)
 			dev->uuids.attached = dev->uuids.current_uuid;
 		/* A Primary passes the UUID on until it is really confirmed. */

@@ -114,7 +114,7 @@ static void drbd_handle_flush_error(struct drbd_peer_device *pd, int err)
 		return;
 	}
 	drbd_handle_lost_cache(dev);
-	/* A disconnect would split two Primaries, so rely on the log too. */
+	/* Two Primaries must stay connected; rely on the activity log. */
 	if (READ_ONCE(dev->res->st.s.old.role) == DRBD_ROLE_PRIMARY &&
 	    !drbd_conn_is_84(pd->conn))
 		drbd_epoch_disk_gone(pd);
