@@ -1100,6 +1100,9 @@ void drbd_volume_release_disk(struct work_struct *work)
 		if (disk == DRBD_D_DETACHING && !READ_ONCE(backing->aborted) &&
 		    READ_ONCE(backing->writes_lost))
 			drbd_volume_new_uuid(dev, false);
+		WRITE_ONCE(dev->detached_orderly,
+			   disk == DRBD_D_DETACHING &&
+			   !READ_ONCE(backing->fail_tracked));
 		drbd_set_disk_state(dev, DRBD_D_DISKLESS, DRBD_CHG_HARD,
 				    "go-diskless", NULL);
 		return;

@@ -39,6 +39,7 @@ static void drbd_open_check_state(struct drbd_device *dev,
 	struct drbd_resource *res = dev->res;
 	struct drbd_state_vector *s = &res->st.s;
 	unsigned int c;
+	bool pending;
 	int d;
 
 	spin_lock_irq(&res->st.lock);
@@ -70,8 +71,9 @@ static void drbd_open_check_state(struct drbd_device *dev,
 					 DRBD_D_UP_TO_DATE;
 		open->read.may_improve |= drbd_conn_may_connect(sc->old.cstate);
 	}
+	pending = drbd_lost_peer_writes_pending(res);
 	spin_unlock_irq(&res->st.lock);
-	if (drbd_lost_peer_writes_pending(res) || drbd_disk_overtaken(dev)) {
+	if (pending || drbd_disk_overtaken(dev)) {
 		open->read.up_to_date = false;
 		open->read.may_improve = true;
 	}

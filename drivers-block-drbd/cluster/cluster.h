@@ -306,6 +306,8 @@ void drbd_reconcile_peer_lost(struct drbd_connection *conn);
 void drbd_reconcile_peer_deleted(struct drbd_connection *lost);
 void drbd_reconcile_delay_promotion(struct drbd_connection *conn);
 int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag);
+void drbd_ping_weak_primaries(struct drbd_connection *conn, u64 weak);
+void drbd_note_skipped_uuid(struct drbd_peer_device *pd, u64 last);
 
 /* uuid.c */
 bool drbd_uuid_revise_claim(struct drbd_peer_device *pd);

@@ -159,6 +159,10 @@ bool drbd_uuid_generations_tied(const struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, int from);
 bool drbd_uuid_rotation_crossed(const struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, int from);
+u64 drbd_uuid_false_equals(const struct drbd_uuids *ids,
+			   const struct drbd_uuid_env *env, u64 weak);
+bool drbd_uuid_passed_on(const struct drbd_uuids *ids,
+			 const struct drbd_uuid_peer *from);
 bool drbd_uuid_stale_for_source(const struct drbd_uuid_env *env, int node);
 u64 drbd_uuid_stale_peers(const struct drbd_uuids *ids,
 			  const struct drbd_uuid_env *env);

@@ -198,7 +198,10 @@ static unsigned int uuids_received_with_disk(const struct drbd_uuids *ids,
 	    drbd_uuid_unset(ids->current_uuid) &&
 	    (peer->uuids->flags & DRBD_UUID_FLAG_SKIP_INITIAL_SYNC))
 		todo |= DRBD_RECV_SKIP_SYNC;
-	if (peer->uuids->flags & DRBD_UUID_FLAG_NEW_DATAGEN)
+	/* A Secondary may pass on a UUID that we have already left. */
+	if (peer->uuids->flags & DRBD_UUID_FLAG_NEW_DATAGEN &&
+	    (peer->role == DRBD_ROLE_PRIMARY ||
+	     drbd_uuid_is_behind(ids, peer->uuids->current_uuid)))
 		todo |= DRBD_RECV_NEW_CURRENT;
 	return todo;
 }
@@ -230,7 +233,52 @@ bool drbd_uuid_rotation_crossed(const struct drbd_uuids *ids,
 		return true;
 	if (env->role == DRBD_ROLE_PRIMARY)
 		primaries |= drbd_node_mask(ids->self);
+	/* @from passes on that of a lost Primary, and will adopt ours. */
+	if (env->peer[from].role != DRBD_ROLE_PRIMARY &&
+	    primaries & drbd_node_mask(ids->creator))
+		return true;
 	return ids->creator < from && primaries & (drbd_node_mask(from) - 1);
+}
+
+/*
+ * Mask of the disks that adopt the UUID of another Primary, as they are not
+ * @weak for it, but have missed writes of this one. Only needed if no other
+ * disk has those writes and could reconcile them.
+ */
+u64 drbd_uuid_false_equals(const struct drbd_uuids *ids,
+			   const struct drbd_uuid_env *env, u64 weak)
+{
+	u64 nodes = 0;
+	int n;
+
+	if (env->role != DRBD_ROLE_PRIMARY || env->disk != DRBD_D_UP_TO_DATE)
+		return 0;
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (env->peer[n].disk == DRBD_D_UP_TO_DATE)
+			return 0;
+		if (env->peer[n].configured && ids->slots[n].uuid &&
+		    !drbd_uuid_connected(&env->peer[n]))
+			nodes |= drbd_node_mask(n);
+	}
+	return nodes & ~weak;
+}
+
+/*
+ * Does @from pass on the UUID of a lost Primary, which may still have it? A
+ * Primary then lists a disk as weak that it has no bitmap UUID for.
+ */
+bool drbd_uuid_passed_on(const struct drbd_uuids *ids,
+			 const struct drbd_uuid_peer *from)
+{
+	int n;
+
+	for (n = 0; from->uuids && n < DRBD_NODES; n++) {
+		if (from->uuids->node_mask & drbd_node_mask(n) &&
+		    ids->slots[n].flags & DRBD_MDF_HAVE_BITMAP &&
+		    !from->uuids->bitmap[n])
+			return true;
+	}
+	return from->role != DRBD_ROLE_PRIMARY;
 }
 
 /*

@@ -10,9 +10,11 @@
 #include <linux/slab.h>
 
 #include "../io/epoch_rules.h"
+#include "../io/io.h"
 #include "../meta/meta.h"
 #include "../meta/uuid_rules.h"
 #include "../net/net.h"
+#include "../resync/exchange_rules.h"
 #include "../resync/resync.h"
 #include "../state/vector_rules.h"
 #include "cluster.h"
@@ -57,16 +59,21 @@ static bool drbd_reconcile_notify_volume(struct drbd_peer_device *pd,
 	else if (owed && drbd_reconcile_may_be_source(pd, &env.peer[node]))
 		sp->old.reconcile_owed = true;
 	/*
-	 * The last UUID of the lost node may not have reached the peer. While
-	 * either of us is Primary, no comparison would make up for that.
+	 * The last UUID of the lost node may not have reached the peer. If
+	 * there is or was another Primary, no comparison makes up for that.
 	 */
 	pass_on = (env.role == DRBD_ROLE_PRIMARY ||
-		   env.peer[node].role == DRBD_ROLE_PRIMARY) &&
+		   env.peer[node].role == DRBD_ROLE_PRIMARY ||
+		   drbd_multi_primary(res)) &&
 		  !pd->dev->generating && env.disk == DRBD_D_UP_TO_DATE &&
 		  !slot->uuid && slot->confirmed;
 	spin_unlock_irq(&res->st.lock);
-	if (owed && pass_on && !is_reply)
+	if (owed && pass_on && !is_reply) {
 		drbd_send_uuids(pd, DRBD_UUID_FLAG_NEW_DATAGEN);
+		/* The weak nodes in that would pass for our Primaries. */
+		if (env.role != DRBD_ROLE_PRIMARY)
+			drbd_send_uuids(pd, 0);
+	}
 	if (owed)
 		drbd_send_current_uuid(pd, current_uuid, weak);
 	return owed;
@@ -566,4 +573,52 @@ out:
 	if (from)
 		drbd_connection_put(from);
 	return 0;
+}
+
+/*
+ * The Primary @conn has started a generation without the @weak nodes. If we
+ * still follow one of them as a second Primary, we may have to choose a side.
+ * So first find out whether that one has failed.
+ */
+void drbd_ping_weak_primaries(struct drbd_connection *conn, u64 weak)
+{
+	const struct drbd_state_vector *s = &conn->res->st.s;
+	struct drbd_connection *other;
+	u64 primaries = 0;
+	unsigned int c;
+
+	scoped_guard(spinlock_irq, &conn->res->st.lock) {
+		for (c = 0; c < s->nconn; c++) {
+			if (s->conn[c].old.peer_role == DRBD_ROLE_PRIMARY)
+				primaries |= drbd_node_mask(s->conn[c].node_id);
+		}
+	}
+	if (!(primaries & drbd_node_mask(conn->node_id)))
+		return;
+	drbd_for_each_connection(conn->res, other) {
+		if (other != conn &&
+		    primaries & weak & drbd_node_mask(other->node_id))
+			drbd_ping_peer(other);
+	}
+}
+
+/*
+ * The peer has gone from @last to our generation. @last may be from a second
+ * Primary that was lost before we got it. Add it to the history, or that node
+ * would be a sync target of the peer, but have a split brain with us.
+ */
+void drbd_note_skipped_uuid(struct drbd_peer_device *pd, u64 last)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_uuids *ids = &dev->uuids;
+
+	guard(spinlock_irq)(&dev->res->st.lock);
+	if (dev->res->cluster.had_two_primaries &&
+	    drbd_pd_repl(pd) == DRBD_R_ESTABLISHED &&
+	    drbd_req_disk(dev) == DRBD_D_UP_TO_DATE &&
+	    pd->state.disk == DRBD_D_UP_TO_DATE &&
+	    drbd_uuid_equal(pd->uuids.current_uuid, ids->current_uuid) &&
+	    drbd_uuid_is_behind(ids, last) &&
+	    drbd_peer_has_uuid(&pd->uuids, last))
+		dev->md_dirty |= drbd_uuid_push_history(ids, last);
 }

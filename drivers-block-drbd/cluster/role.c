@@ -300,7 +300,7 @@ bool drbd_lost_peer_writes_pending(struct drbd_resource *res)
 	struct drbd_connection *conn;
 	unsigned int c;
 
-	guard(spinlock_irq)(&res->st.lock);
+	lockdep_assert_held(&res->st.lock);
 	for (c = 0; s->old.role != DRBD_ROLE_PRIMARY && c < s->nconn; c++) {
 		conn = xa_load(&res->connections, s->conn[c].node_id);
 		if (conn && s->conn[c].old.cstate != DRBD_C_CONNECTED &&
@@ -325,8 +325,9 @@ static enum drbd_rv drbd_try_set_role(struct drbd_resource *res,
 		/* The backoff grows with each attempt. */
 		.req.attempt = own->req.attempt,
 	};
-	if (role->primary && drbd_lost_peer_writes_pending(res))
-		return DRBD_SS_IN_TRANSIENT_STATE;
+	scoped_guard(spinlock_irq, &res->st.lock)
+		if (role->primary && drbd_lost_peer_writes_pending(res))
+			return DRBD_SS_IN_TRANSIENT_STATE;
 	if (role->flags & DRBD_ROLE_LOCAL_UP_TO_DATE) {
 		own->flags |= DRBD_CHG_FORCE_UP_TO_DATE;
 		/* A queued P_STATE would revert the disk state of the COMMIT. */

@@ -225,6 +225,9 @@ static bool twopc_is_repeated_connect(struct drbd_resource *res,
  * vote can overtake the P_STATE. If it has no good disk itself, it would become
  * Primary and write to ours, which would not adopt its new current UUID. Its
  * disk state here may be stale too, unless the PREPARE itself sets it.
+ *
+ * A disk that has stayed UpToDate may not have the last writes of that Primary
+ * yet, and remote reads would overtake them.
  */
 static bool twopc_promotion_too_early(struct drbd_resource *res,
 				      const struct drbd_twopc_msg *msg)
@@ -233,13 +236,18 @@ static bool twopc_promotion_too_early(struct drbd_resource *res,
 	int c = drbd_states_conn(&res->st, msg->initiator);
 	unsigned int d;
 
-	if (!res->try_up_to_date ||
-	    drbd_twopc_role_value(msg) != DRBD_ROLE_PRIMARY)
+	if (drbd_twopc_role_value(msg) != DRBD_ROLE_PRIMARY)
 		return false;
 	for (d = 0; d < s->ndev; d++) {
-		if (s->dev[d].old.disk == DRBD_D_CONSISTENT &&
-		    (drbd_state_pd(s, d, c)->new.disk < DRBD_D_UP_TO_DATE ||
-		     !(msg->mask & DRBD_STATE_DISK)))
+		bool reads = drbd_state_pd(s, d, c)->new.disk <
+			     DRBD_D_UP_TO_DATE;
+		enum drbd_disk disk = s->dev[d].old.disk;
+
+		if (disk == DRBD_D_CONSISTENT && res->try_up_to_date &&
+		    (reads || !(msg->mask & DRBD_STATE_DISK)))
+			return true;
+		if (disk == DRBD_D_UP_TO_DATE && reads &&
+		    drbd_lost_peer_writes_pending(res))
 			return true;
 	}
 	return false;

@@ -92,29 +92,6 @@ static bool drbd_uuid_overtaken(const struct drbd_uuids *ids,
 }
 
 /*
- * Mask of the disks that adopt the UUID of another Primary, as they are not
- * @weak for it, but have missed writes of this one. Only needed if no other
- * disk has those writes and could reconcile them.
- */
-static u64 drbd_uuid_false_equals(const struct drbd_uuids *ids,
-				  const struct drbd_uuid_env *env, u64 weak)
-{
-	u64 nodes = 0;
-	int n;
-
-	if (env->role != DRBD_ROLE_PRIMARY || env->disk != DRBD_D_UP_TO_DATE)
-		return 0;
-	for (n = 0; n < DRBD_NODES; n++) {
-		if (env->peer[n].disk == DRBD_D_UP_TO_DATE)
-			return 0;
-		if (env->peer[n].configured && ids->slots[n].uuid &&
-		    !drbd_uuid_connected(&env->peer[n]))
-			nodes |= drbd_node_mask(n);
-	}
-	return nodes & ~weak;
-}
-
-/*
  * If the disk of a Primary fails while it stores a new UUID, that node sends it
  * like a diskless one, and lists itself as weak. Its disk may have the UUID all
  * the same. Returns the mask of @node if that is possible, and else 0.
@@ -244,9 +221,15 @@ static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 		dev->failing_creator =
 			drbd_uuid_failing_creator(&env, pd->conn->node_id);
 		dev->md_dirty = true;
+		/*
+		 * A diskless Primary does not track the writes that failed. A
+		 * disk that lacks one may adopt the UUID, and resync the others.
+		 */
+		if (!drbd_uuid_good_primaries(&env) && dev->left_out & ~weak)
+			dev->synced |= dev->left_out;
 		dev->left_out = 0;
-		/* It is the UUID of a lost Primary, which may still have it. */
-		if (env.peer[pd->conn->node_id].role != DRBD_ROLE_PRIMARY)
+		if (drbd_uuid_passed_on(&dev->uuids,
+					&env.peer[pd->conn->node_id]))
 			dev->uuids.attached = dev->uuids.current_uuid;
 		/* A Primary passes the UUID on until it is really confirmed. */
 		if (next == uuid && env.role != DRBD_ROLE_PRIMARY)
@@ -1426,13 +1409,16 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
 	struct drbd_device *dev = pd->dev;
 	bool connecting, flush;
 	unsigned int todo;
-	u64 tell;
+	u64 tell, last;
 
 	if (!drbd_peer_uuids_expected(pd->conn, &connecting))
 		return 0;
+	if (uuids->flags & DRBD_UUID_FLAG_NEW_DATAGEN)
+		drbd_ping_weak_primaries(pd->conn, uuids->node_mask);
 	if (!connecting && !drbd_wait_uuids_unfrozen(pd))
 		return -EINTR;
 	spin_lock_irq(&dev->res->st.lock);
+	last = pd->uuids.current_uuid;
 	todo = drbd_store_peer_uuids(pd, uuids, connecting, &flush);
 	if (todo & DRBD_RECV_EXPOSE_LATER)
 		dev->exposed_later = uuids->current_uuid;
@@ -1458,6 +1444,7 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
 	if (todo & DRBD_RECV_NEW_CURRENT)
 		drbd_adopt_new_current_uuid(pd, uuids->current_uuid,
 					    uuids->node_mask, 0);
+	drbd_note_skipped_uuid(pd, last);
 	if (todo & DRBD_RECV_OUTDATE)
 		drbd_outdate_disk(dev, "peer-uuids");
 	if (todo & DRBD_RECV_DETECT)
@@ -1469,7 +1456,7 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
 		drbd_set_exposed_uuid(dev, uuids->current_uuid,
 				      drbd_peer_weak_nodes(pd));
 	if (todo & DRBD_RECV_CANCEL_ROTATE)
-		drbd_cancel_new_uuid(dev);
+		drbd_cancel_new_uuid(dev, drbd_peer_weak_nodes(pd));
 	if (drbd_multi_primary(dev->res) && !connecting)
 		drbd_expose_later_uuid(dev);
 	if (todo & DRBD_RECV_RAISE_PEER && !connecting)

@@ -160,6 +160,12 @@ int drbd_force_new_current_uuid(struct drbd_cmd *cmd,
 					    DRBD_UUID_FLAG_SKIP_INITIAL_SYNC);
 		drbd_new_uuid_set_up_to_date(dev, diskful);
 	} else {
+		/*
+		 * A diskless peer can be promoted as soon as it has our P_STATE,
+		 * and must know by then which UUID it exposes. DRBD 9.3 only
+		 * takes that from an UpToDate peer, so send it again afterwards.
+		 */
+		drbd_new_uuid_send_to_peers(dev, all & ~diskful, 0);
 		drbd_new_uuid_set_up_to_date(dev, 0);
 		drbd_new_uuid_send_to_peers(dev, diskful,
 					    DRBD_UUID_FLAG_RESYNC);

@@ -67,6 +67,14 @@ void drbd_write_order_update(struct drbd_resource *res)
 			  names[new]);
 }
 
+static bool drbd_detach_is_orderly(struct drbd_device *dev)
+{
+	if (drbd_req_disk(dev) == DRBD_D_DISKLESS)
+		return READ_ONCE(dev->detached_orderly);
+	return drbd_req_disk(dev) == DRBD_D_DETACHING && dev->backing &&
+	       !READ_ONCE(dev->backing->fail_tracked);
+}
+
 /*
  * The disk is gone before an epoch was flushed. P_BARRIER_ACK can overtake the
  * P_STATE that says so, and a flush on the Primary would then succeed. That is
@@ -82,8 +90,7 @@ static void drbd_epoch_disk_gone(struct drbd_peer_device *pd)
 	scoped_guard(spinlock_irqsave, &dev->res->st.lock) {
 		accessible = drbd_io_state(dev)->accessible;
 		/* The peer has already voted for an orderly detach. */
-		if (drbd_req_disk(dev) != DRBD_D_DETACHING || !dev->backing ||
-		    READ_ONCE(dev->backing->fail_tracked))
+		if (!drbd_detach_is_orderly(dev))
 			conn->in.hold_until = get_jiffies_64() +
 					      conn->conf.ping_timeo * HZ / 10;
 	}

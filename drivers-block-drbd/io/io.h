@@ -291,7 +291,7 @@ void drbd_flush_got_request(struct drbd_connection *conn, u64 sequence);
 bool drbd_volume_new_uuid(struct drbd_device *dev, bool forced);
 void drbd_new_uuid_after_conn_loss(struct drbd_device *dev, bool rebooted);
 void drbd_outdate_disk(struct drbd_device *dev, const char *cause);
-void drbd_cancel_new_uuid(struct drbd_device *dev);
+void drbd_cancel_new_uuid(struct drbd_device *dev, u64 weak);
 bool drbd_new_uuid_succeeds(struct drbd_device *dev, u64 weak);
 u64 drbd_write_uuid(struct drbd_device *dev, int writer);
 void drbd_new_uuid_used(struct drbd_device *dev, u64 uuid, u64 acked);

@@ -30,15 +30,18 @@ static void drbd_forget_own_uuid(struct drbd_device *dev)
 		dev->exposed.newest = 0;
 }
 
-/* Cancel a pending request for a new current UUID. */
-void drbd_cancel_new_uuid(struct drbd_device *dev)
+/*
+ * Cancel a pending rotation, as another Primary has left the @weak nodes
+ * behind. It stays due if another disk has been lost since that was decided.
+ */
+void drbd_cancel_new_uuid(struct drbd_device *dev, u64 weak)
 {
 	struct drbd_states *st = &dev->res->st;
 	struct drbd_state_dev *sd;
 
 	spin_lock_irq(&st->lock);
 	sd = drbd_req_state(dev);
-	if (sd) {
+	if (sd && !(drbd_absent_disks(dev, DRBD_D_DISKLESS) & ~weak)) {
 		sd->old.want_new_uuid = false;
 		sd->new.want_new_uuid = false;
 	}
@@ -349,18 +352,24 @@ u64 drbd_absent_disks(struct drbd_device *dev, enum drbd_disk least)
  * as the later one. Unless that is our own, it must have left all other disks
  * behind, or one of them could have it and lack our writes. The Primary that
  * sent it has said which ones it did; otherwise, the bitmap UUIDs tell.
+ *
+ * If that Primary is lost, its last UUID may never reach the disks. Go back to
+ * theirs then.
  */
 void drbd_expose_later_uuid(struct drbd_device *dev)
 {
 	const struct drbd_exposed_uuid *exposed = &dev->exposed;
 	u64 uuid = 0, others, left = ~0ULL, targets = 0;
 	struct drbd_uuid_env env;
+	bool orphaned;
 	int node, n;
 
 	guard(spinlock_irq)(&dev->res->st.lock);
 	drbd_volume_uuid_env(dev, &env);
 	if (env.role != DRBD_ROLE_PRIMARY || env.disk >= DRBD_D_NEGOTIATING)
 		return;
+	orphaned = drbd_uuid_equal(dev->uuids.exposed, exposed->followed) &&
+		   !drbd_uuid_authoritative(&env);
 	for (node = 0; node < DRBD_NODES; node++) {
 		const struct drbd_uuid_peer *peer = &env.peer[node];
 		const struct drbd_peer_uuids *view = peer->uuids;
@@ -372,8 +381,9 @@ void drbd_expose_later_uuid(struct drbd_device *dev)
 			targets |= drbd_node_mask(node);
 		if (peer->disk != DRBD_D_UP_TO_DATE)
 			continue;
-		if (!view || !drbd_peer_has_uuid(view, dev->uuids.exposed) ||
-		    (uuid && !drbd_uuid_equal(view->current_uuid, uuid)))
+		if (!view || (uuid && !drbd_uuid_equal(view->current_uuid, uuid)))
+			return;
+		if (!orphaned && !drbd_peer_has_uuid(view, dev->uuids.exposed))
 			return;
 		uuid = view->current_uuid;
 		for (n = 0; n < DRBD_NODES; n++) {
@@ -523,6 +533,8 @@ static bool drbd_new_uuid_urgent(struct drbd_device *dev, bool even_suspended)
  */
 void drbd_new_uuid_after_conn_loss(struct drbd_device *dev, bool rebooted)
 {
+	if (drbd_multi_primary(dev->res))
+		drbd_expose_later_uuid(dev);
 	if (!drbd_new_uuid_urgent(dev, rebooted))
 		return;
 	/* If other peers are gone too, I/O may get suspended instead. */

@@ -96,6 +96,7 @@ struct drbd_read_counters {
  * @local_idle: completed when @local is killed and has dropped to zero
  * @release_work: releases @backing once it is unused
  * @releasing: @backing is NULL, but its block devices are still open [S]
+ * @detached_orderly: the last detach was not forced, so the peers have voted
  * @was_attached: an attach has completed since the device was created [S]
  * @attached: time of the attach, in jiffies
  * @discard_my_data: parameter of that attach; applies only while Negotiating
@@ -265,6 +266,7 @@ struct drbd_device {
 	struct completion local_idle;
 	struct work_struct release_work;
 	bool releasing;
+	bool detached_orderly;
 	bool was_attached;
 	u64 attached;
 	bool discard_my_data;

@@ -157,20 +157,6 @@ static bool peer_passed_on_error(const struct drbd_state_pd *pd)
 	       pd->new.disk == DRBD_D_INCONSISTENT && !pd->new.resync_susp_peer;
 }
 
-/*
- * The peer becomes Consistent, so it will miss our writes. Either its vote for
- * our promotion has overtaken that report, or it has finished a resync, but has
- * the current UUID of another Primary; see distrust_peer().
- */
-static bool peer_distrusted(const struct drbd_state_dev *dev,
-			    const struct drbd_state_pd *pd)
-{
-	return pd->old.repl >= DRBD_R_ESTABLISHED &&
-	       pd->new.disk == DRBD_D_CONSISTENT &&
-	       (drbd_uuid_equal(pd->current_uuid, dev->exposed_uuid) ?
-		pd->old.disk == DRBD_D_UP_TO_DATE : pd->old.disk < pd->new.disk);
-}
-
 static bool peer_wants_new_uuid(const struct drbd_state_vector *s,
 				unsigned int d, unsigned int c)
 {
@@ -186,7 +172,8 @@ static bool peer_wants_new_uuid(const struct drbd_state_vector *s,
 	     drbd_state_has_good_data(s, d, DRBD_NEW)))
 		return true;
 	if (primary && !drbd_state_conn_is_84(&s->conn[c]) &&
-	    (peer_passed_on_error(pd) || peer_distrusted(&s->dev[d], pd)) &&
+	    (peer_passed_on_error(pd) ||
+	     drbd_state_peer_distrusted(&s->dev[d], pd)) &&
 	    drbd_state_has_good_data(s, d, DRBD_NEW))
 		return true;
 	/* An 8.4 peer stays UpToDate until we acknowledge its invalidate. */

@@ -254,8 +254,9 @@ struct drbd_uuids {
 	 */
 	u64 reported;
 	/*
-	 * @current_uuid at the last time, such as the attach, when we may have
-	 * missed a peer's report that it has resynced an absent node
+	 * the last @current_uuid that an absent node may have although its slot
+	 * says otherwise: after an attach, we may have missed the report of its
+	 * resync, and a lost Primary has the UUID that a peer passed on for it
 	 */
 	u64 attached;
 	/*

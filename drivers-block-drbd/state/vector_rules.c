@@ -886,6 +886,26 @@ bool drbd_state_peer_missed_uuid(const struct drbd_state_vector *s,
 	       !drbd_uuid_equal(pd->current_uuid, s->dev[d].exposed_uuid);
 }
 
+/*
+ * The peer becomes Consistent, so it will miss our writes. Either its vote for
+ * our promotion has overtaken that report, or it has finished a resync, but has
+ * the current UUID of another Primary; see distrust_peer().
+ */
+bool drbd_state_peer_distrusted(const struct drbd_state_dev *dev,
+				const struct drbd_state_pd *pd)
+{
+	bool same = drbd_uuid_equal(pd->current_uuid, dev->exposed_uuid);
+	/* Unless it was left behind, our UUID may be on its way there. */
+	bool follows = dev->new.disk == DRBD_D_UP_TO_DATE && !pd->bitmap_uuid;
+
+	if (pd->old.repl < DRBD_R_ESTABLISHED ||
+	    pd->new.disk != DRBD_D_CONSISTENT)
+		return false;
+	if (pd->old.disk == DRBD_D_UP_TO_DATE)
+		return same || follows;
+	return !same && pd->old.disk < pd->new.disk;
+}
+
 /* Does access to data return through a peer that lacks the exposed UUID? */
 bool drbd_state_uuid_declined(const struct drbd_state_vector *s, unsigned int d)
 {
@@ -923,8 +943,9 @@ bool drbd_state_resync_rolls_back(const struct drbd_state_vector *s,
 }
 
 /*
- * Does an UpToDate peer have newer data than peer @c? Always false unless this
- * node is a diskless Secondary.
+ * Does an UpToDate peer have newer data than peer @c? One with the exposed UUID
+ * also counts if it has been outdated, as that may be for a stale Primary.
+ * Always false unless this node is a diskless Secondary.
  */
 bool drbd_state_peer_superseded(const struct drbd_state_vector *s,
 				unsigned int d, unsigned int c)
@@ -933,8 +954,13 @@ bool drbd_state_peer_superseded(const struct drbd_state_vector *s,
 	unsigned int other;
 
 	for (other = 0; newer && other < s->nconn; other++) {
-		if (newer & drbd_node_mask(s->conn[other].node_id) &&
-		    drbd_state_pd(s, d, other)->new.disk == DRBD_D_UP_TO_DATE)
+		const struct drbd_state_pd *pd = drbd_state_pd(s, d, other);
+
+		if (!(newer & drbd_node_mask(s->conn[other].node_id)))
+			continue;
+		if (pd->new.disk == DRBD_D_UP_TO_DATE ||
+		    (pd->new.disk == DRBD_D_OUTDATED &&
+		     drbd_uuid_equal(pd->current_uuid, s->dev[d].exposed_uuid)))
 			return true;
 	}
 	return false;

@@ -404,6 +404,8 @@ bool drbd_state_has_newest_data(const struct drbd_state_vector *s,
 				unsigned int d, unsigned int flags);
 bool drbd_state_peer_missed_uuid(const struct drbd_state_vector *s,
 				 unsigned int d, unsigned int c);
+bool drbd_state_peer_distrusted(const struct drbd_state_dev *dev,
+				const struct drbd_state_pd *pd);
 bool drbd_state_uuid_declined(const struct drbd_state_vector *s,
 			      unsigned int d);
 bool drbd_state_resync_rolls_back(const struct drbd_state_vector *s,
