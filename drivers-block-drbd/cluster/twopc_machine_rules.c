@@ -414,6 +414,9 @@ static void twopc_commit(struct drbd_twopc *tp,
 		twopc_abort(tp, env, rv, acts);
 		return;
 	}
+	if (!drbd_twopc_heeded_primaries(&tp->msg, tp->reply.primary_nodes,
+					 env->overtaken))
+		tp->reply.weak_nodes = 0;
 	/* Another Primary has data and we do not; see twopc_build_commit(). */
 	if (tp->reply.weak_nodes && !twopc_has_data_access(tp, env))
 		tp->reply.primary_nodes &= ~me;
@@ -1192,7 +1195,8 @@ static void twopc_prepare_apply(const struct drbd_twopc *tp,
 	apply->far_primary = primaries;
 	if (env->primary ? !drbd_twopc_is_connect(msg) : env->empty_pending)
 		primaries &= initiator;
-	apply->outdate = primaries;
+	apply->outdate = drbd_twopc_heeded_primaries(msg, primaries,
+						     env->overtaken);
 	/* An initiator that asks a Primary through others outdates itself. */
 	apply->peer_outdated = empty && env->primary &&
 			       end->primary_nodes & me &&
@@ -1237,10 +1241,7 @@ static void twopc_lost_parent(struct drbd_twopc *tp,
 		twopc_abort_orphaned(tp, env, drbd_node_mask(peer), acts);
 }
 
-/*
- * An unmatched ABORT is still forwarded: nodes beyond this one may have been
- * prepared although this node does not, or no longer, take part.
- */
+/* Forward even an unmatched ABORT: nodes beyond us may have been prepared. */
 static void twopc_participant_abort(struct drbd_twopc *tp,
 				    const struct drbd_twopc_env *env, int from,
 				    const struct drbd_twopc_msg *msg,

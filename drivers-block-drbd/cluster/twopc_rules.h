@@ -140,6 +140,8 @@ bool drbd_twopc_count_reply(struct drbd_twopc_votes *votes, int from,
 			    enum drbd_twopc_cmd answer);
 void drbd_twopc_merge(struct drbd_twopc_reply *sum,
 		      const struct drbd_twopc_msg *yes);
+u64 drbd_twopc_heeded_primaries(const struct drbd_twopc_msg *msg,
+				u64 primaries, u64 overtaken);
 u64 drbd_twopc_far_primaries(const struct drbd_twopc_msg *commit, u64 near);
 
 /*
@@ -163,6 +165,7 @@ struct drbd_twopc_env {
 	u64 diskful;			/* option bitmap on, for some volume */
 	u64 diskless;			/* option bitmap off, for some volume */
 	u64 up_to_date;			/* on some volume */
+	u64 overtaken;			/* see drbd_overtaken_nodes() */
 	bool primary;
 	bool empty_pending;		/* our empty transaction is due */
 	bool effects_pending;		/* of a committed state change */

@@ -55,6 +55,41 @@ static bool drbd_twopc_has_data(struct drbd_resource *res, unsigned int d)
 }
 
 /*
+ * Mask of the nodes that cannot have quorum if they turn out to be Primary
+ * still: another Primary has left their disk behind, and ours is the only one
+ * that could have resynced it. If we outdated ours for such a node, it would
+ * no longer count us as a voter, and resume with old data.
+ */
+static u64 drbd_overtaken_nodes(struct drbd_resource *res)
+{
+	struct drbd_device *dev;
+	unsigned long volume;
+	u64 nodes = 0;
+
+	if (!res->st.s.quorum_on)
+		return 0;
+	xa_for_each(&res->devices, volume, dev) {
+		const struct drbd_uuids *ids = &dev->uuids;
+		u64 disks = 0;
+		int n;
+
+		for (n = 0; n < DRBD_NODES; n++) {
+			u32 flags = DRBD_MDF_HAVE_BITMAP;
+
+			/* A node that is not our peer may have a disk. */
+			if (drbd_states_conn(&res->st, n) < 0)
+				flags |= DRBD_MDF_NODE_EXISTS;
+			if (n != ids->self && ids->slots[n].flags & flags)
+				disks |= drbd_node_mask(n);
+		}
+		if (drbd_req_disk(dev) == DRBD_D_UP_TO_DATE &&
+		    hweight64(disks) == 1 && ids->slots[__ffs64(disks)].uuid)
+			nodes |= disks;
+	}
+	return nodes & ~res->cluster.last_primaries;
+}
+
+/*
  * Would our own transaction take the only good disk that we know of away from
  * the @primaries among our peers? They may agree, as they learn with a delay
  * that another disk has become a sync target. Or they know before us that its
@@ -82,6 +117,7 @@ void drbd_twopc_fill_env(struct drbd_resource *res, struct drbd_twopc_env *env)
 
 	*env = (struct drbd_twopc_env) {
 		.members = s->old.members,
+		.overtaken = drbd_overtaken_nodes(res),
 		.primary = s->old.role == DRBD_ROLE_PRIMARY,
 		.quorate = drbd_state_all_quorate(s, DRBD_OLD),
 		.empty_pending = res->cluster.empty_due ||
@@ -702,7 +738,9 @@ static void drbd_twopc_propose(struct drbd_resource *res,
 	cl->known_lost &= ~apply->members | apply->departed;
 	if (drbd_twopc_is_connect(msg))
 		cl->known_lost = 0;
-	cl->last_primaries = apply->primary_nodes ?: cl->last_primaries;
+	if (drbd_twopc_heeded_primaries(msg, apply->primary_nodes,
+					drbd_overtaken_nodes(res)))
+		cl->last_primaries = apply->primary_nodes;
 	drbd_twopc_update_unseen(res, msg->initiator, apply->primary_nodes);
 	if (hweight64(apply->primary_nodes) != 1)
 		cl->had_two_primaries = apply->primary_nodes;

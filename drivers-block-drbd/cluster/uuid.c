@@ -385,10 +385,14 @@ drbd_trust_peers_again(struct drbd_peer_device *pd, bool exposed)
 /* Let waiting disks progress. @exposed: the caller has changed that UUID. */
 void drbd_uuids_reevaluate_state(struct drbd_peer_device *pd, bool exposed)
 {
+	unsigned int flags = DRBD_CHG_LOCAL_ONLY;
 	struct drbd_change chg;
 	u64 tell;
 
-	drbd_change_begin(&chg, &pd->dev->res->st, DRBD_CHG_LOCAL_ONLY);
+	/* The resync may wait for this; see drbd_state_resync_rolls_back(). */
+	if (drbd_peer_repl(pd) == DRBD_R_PAUSED_SYNC_T)
+		flags |= DRBD_CHG_FORCE_RECALC;
+	drbd_change_begin(&chg, &pd->dev->res->st, flags);
 	chg.cause = "peer-uuids";
 	tell = drbd_trust_peers_again(pd, exposed);
 	drbd_change_end(&chg);

@@ -368,8 +368,8 @@ void drbd_expose_later_uuid(struct drbd_device *dev)
 	drbd_volume_uuid_env(dev, &env);
 	if (env.role != DRBD_ROLE_PRIMARY || env.disk >= DRBD_D_NEGOTIATING)
 		return;
-	orphaned = drbd_uuid_equal(dev->uuids.exposed, exposed->followed) &&
-		   !drbd_uuid_authoritative(&env);
+	orphaned = env.had_two_primaries && !drbd_uuid_authoritative(&env) &&
+		   !drbd_uuid_equal(dev->uuids.exposed, exposed->created);
 	for (node = 0; node < DRBD_NODES; node++) {
 		const struct drbd_uuid_peer *peer = &env.peer[node];
 		const struct drbd_peer_uuids *view = peer->uuids;

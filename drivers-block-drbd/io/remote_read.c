@@ -244,6 +244,35 @@ static void drbd_peer_read_start(struct drbd_peer_device *pd,
 		drbd_peer_read_submit(rd, false);
 }
 
+/*
+ * With protocols A and B, a write completes before it is on our disk. A
+ * Secondary that has lost the Primary can open the device right away, and must
+ * not read past such a write. It retries after P_NEG_DREPLY.
+ */
+static bool drbd_peer_read_overtakes(struct drbd_peer_device *pd, u64 sector,
+				     u64 end)
+{
+	struct drbd_resource *res = pd->dev->res;
+	struct drbd_connection *conn;
+	struct drbd_peer_req *req;
+	unsigned long node;
+
+	if (READ_ONCE(pd->state.role) == DRBD_ROLE_PRIMARY)
+		return false;
+	guard(spinlock_irq)(&res->st.lock);
+	xa_for_each(&res->connections, node, conn) {
+		if (conn->conf.wire_protocol == DRBD_PROTOCOL_C)
+			continue;
+		list_for_each_entry(req, &conn->in.order, order) {
+			if (req->stage != DRBD_PEER_REQ_WAIT_PEER_ACK &&
+			    req->pd->dev == pd->dev && req->sector < end &&
+			    req->sector + (req->bytes >> SECTOR_SHIFT) > sector)
+				return true;
+		}
+	}
+	return false;
+}
+
 /* Handle P_DATA_REQUEST. An error drops the connection. */
 int drbd_got_data_request(struct drbd_connection *conn,
 			  struct drbd_peer_device *pd, struct drbd_packet *p)
@@ -262,6 +291,7 @@ int drbd_got_data_request(struct drbd_connection *conn,
 		return -EPROTO;
 	wait_event_idle(st->wait, READ_ONCE(conn->in.reads) < MAX_READS);
 	if (drbd_conn_cstate(conn) == DRBD_C_CONNECTING ||
+	    drbd_peer_read_overtakes(pd, w->sector, end) ||
 	    !drbd_peer_read_get_ldev(pd))
 		return drbd_send_neg_ack(pd, DRBD_P_NEG_DREPLY, w->sector,
 					 w->block_id, w->blksize);

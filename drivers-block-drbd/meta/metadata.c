@@ -642,19 +642,22 @@ int drbd_md_sync(struct drbd_device *dev)
 /*
  * Apply md-flushes; the caller holds a disk reference. Later writes rely on the
  * metadata that was written while it was off, and may not cause another flush.
+ * If flushing it fails, the disk fails, and -EIO is returned.
  */
-void drbd_md_set_flushes(struct drbd_device *dev, bool flushes)
+int drbd_md_set_flushes(struct drbd_device *dev, bool flushes)
 {
 	struct drbd_backing *backing = dev->backing;
 	bool was_off = backing->no_flush;
 
 	WRITE_ONCE(backing->no_flush, !flushes);
 	if (!flushes || !was_off)
-		return;
+		return 0;
 	/* Wait for a block that is being written without REQ_FUA. */
 	guard(mutex)(&backing->io);
-	if (drbd_md_flush(backing))
-		drbd_fail_disk(dev);
+	if (!drbd_md_flush(backing))
+		return 0;
+	drbd_fail_disk(dev);
+	return -EIO;
 }
 
 /*

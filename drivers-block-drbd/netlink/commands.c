@@ -791,7 +791,8 @@ static int drbd_adm_disk_opts(struct drbd_cmd *cmd,
 	if (!drbd_get_ldev(dev))
 		return DRBD_ERR_NO_DISK;
 	rv = change_disk_options(cmd, dev, change);
-	drbd_md_set_flushes(dev, dev->disk_conf.md_flushes);
+	if (drbd_md_set_flushes(dev, dev->disk_conf.md_flushes))
+		rv = DRBD_ERR_IO_MD_DISK;
 	drbd_write_order_update(res);
 	drbd_put_ldev(dev);
 	if (rv != DRBD_NO_ERROR)
@@ -1299,9 +1300,7 @@ static int drbd_adm_timeout_type(struct drbd_cmd *cmd, u32 *type)
 	return DRBD_NO_ERROR;
 }
 
-/*
- * A volume that is open for reading and would lose access to good data, or -1.
- */
+/* A volume that is open for reading and would lose its good data, or -1 */
 static int drbd_find_dependent_reader(struct drbd_resource *res)
 {
 	const struct drbd_state_vector *s = &res->st.s;

@@ -282,7 +282,7 @@ static void stage_dev(struct drbd_state_vector *s, unsigned int d,
  * A node that stays Primary created the latest data generation itself. The UUID
  * last reported by a peer that stayed connected may predate it. With a second
  * Primary, that UUID may also be newer, unless the peer lacks the exposed UUID
- * (@pd->lags) and the local disk has it.
+ * (@pd->lags), and the local disk has that or the peer's.
  */
 static bool peer_uuid_may_be_stale(const struct drbd_state_vector *s,
 				   unsigned int d, unsigned int c)
@@ -290,7 +290,8 @@ static bool peer_uuid_may_be_stale(const struct drbd_state_vector *s,
 	const struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
 	const struct drbd_state_dev *dev = &s->dev[d];
 	bool lacks_own = pd->lags &&
-			 drbd_uuid_equal(dev->current_uuid, dev->exposed_uuid);
+			 (drbd_uuid_equal(dev->current_uuid, dev->exposed_uuid) ||
+			  drbd_uuid_equal(dev->current_uuid, pd->current_uuid));
 
 	return s->old.role == DRBD_ROLE_PRIMARY &&
 	       s->new.role == DRBD_ROLE_PRIMARY && dev->exposed_uuid &&

@@ -9,6 +9,7 @@
 #include "world.h"
 
 #include "meta/uuid_rules.h"
+#include "resync/exchange_rules.h"
 #include "state/device.h"
 #include "state/quorum_rules.h"
 
@@ -835,16 +836,29 @@ void judge_each_side_equal(void)
 			}
 }
 
-/* "Recovery": with protocols A and B, a crashed Primary and its successor @n, which has had no request, only connect after a demotion. */
+/* "Recovery": with protocols A and B, a crashed Primary and its successor @n, which has no generation, only connect after a demotion. */
 static bool refuses_crashed_primary(const struct node *n)
 {
 	if (!n->view.primary || PROTOCOL == DRBD_PROTOCOL_C || world.net_conf.rr_conflict == DRBD_ASB_AUTO_DISCARD)
 		return false;
 	for_each_id(peer, n->peers & ~n->view.connected)
 		for_each_volume(v)
-			if (world.node[peer]->vol[v].crashed_primary && !n->life->used[v] && good(n, v) && good(world.node[peer], v) &&
-			    drbd_uuid_equal(current_uuid_of(n, v), current_uuid_of(world.node[peer], v)))
+			if (world.node[peer]->vol[v].crashed_primary && (!n->life->used[v] || !n->view.vol[v].quorum) && good(n, v) &&
+			    good(world.node[peer], v) && drbd_uuid_equal(current_uuid_of(n, v), current_uuid_of(world.node[peer], v)))
 				return true;
+	return false;
+}
+
+/* "Recovery": a Primary without a disk has missed the last UUID of a second one, which has crashed. It cannot tell that it is unused. */
+static bool missed_uuid_of_second_primary(const struct node *n, int vol)
+{
+	if (!n->view.primary || !world.net_conf.two_primaries || !no_disk(n, vol) || good_disks_of(n, vol))
+		return false;
+	for_each_id(peer, n->peers & ~n->view.connected)
+		if (world.node[peer]->vol[vol].crashed_primary && good(world.node[peer], vol) &&
+		    drbd_uuid_known(uuids_of(world.node[peer], vol), uuids_of(n, vol)->exposed) &&
+		    !drbd_uuid_equal(uuids_of(n, vol)->exposed, current_uuid_of(world.node[peer], vol)))
+			return true;
 	return false;
 }
 
@@ -877,7 +891,7 @@ bool judge_must_demote(const struct node *n)
 	if (refuses_crashed_primary(n))
 		return true;
 	for_each_volume(v)
-		if (is_ahead_of_all_disks(n, v))
+		if (is_ahead_of_all_disks(n, v) || missed_uuid_of_second_primary(n, v))
 			return true;
 	if (!n->view.primary || !new_generation_lost ||
 	    (world.max_protocol >= 124 && (decided || (!world.net_conf.two_primaries && PROTOCOL != DRBD_PROTOCOL_A))))

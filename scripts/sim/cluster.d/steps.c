@@ -240,6 +240,8 @@ static void do_expect(struct step *s)
 
 	sim_sleep(s->number[0] * MSEC);
 	judge_observe();
+	if (!s->node->life && (flag(s, "marked") || flag(s, "unmarked") || flag(s, "alg")))
+		failure("not as expected: the node is down", "n%d (%s)", s->node->id, s->text);
 	if (flag(s, "secondary") && s->node->view.primary)
 		why = UNREST("not as expected: still Primary", "n%d", s->node->id);
 	if (flag(s, "primary") && !s->node->view.primary)
