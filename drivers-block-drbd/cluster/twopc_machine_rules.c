@@ -331,7 +331,7 @@ static void twopc_initiator_apply(struct drbd_twopc *tp,
 		apply->size = tp->end.size;
 		apply->children = tp->votes.asked;
 	} else {
-		far = drbd_twopc_far_primaries(&tp->end, near);
+		far = tp->reply.weak_nodes ? tp->end.primary_nodes & ~near : 0;
 		apply->confirm = drbd_twopc_is_empty(msg) &&
 				 (!far || apply->primary_nodes & me);
 		/*
@@ -414,13 +414,14 @@ static void twopc_commit(struct drbd_twopc *tp,
 		twopc_abort(tp, env, rv, acts);
 		return;
 	}
-	if (!drbd_twopc_heeded_primaries(&tp->msg, tp->reply.primary_nodes,
-					 env->overtaken))
-		tp->reply.weak_nodes = 0;
 	/* Another Primary has data and we do not; see twopc_build_commit(). */
 	if (tp->reply.weak_nodes && !twopc_has_data_access(tp, env))
 		tp->reply.primary_nodes &= ~me;
 	reachable = twopc_build_commit(tp);
+	/* A replaced Primary must not learn that we outdate our disks. */
+	if (drbd_twopc_is_empty(&tp->msg) &&
+	    tp->end.primary_nodes & env->overtaken)
+		tp->end.flags |= DRBD_TWOPC_PRI_INCAPABLE;
 	if (tp->verdict_first)
 		twopc_send_commit(tp, acts);
 	twopc_initiator_apply(tp, env, reachable, acts);
@@ -1195,8 +1196,7 @@ static void twopc_prepare_apply(const struct drbd_twopc *tp,
 	apply->far_primary = primaries;
 	if (env->primary ? !drbd_twopc_is_connect(msg) : env->empty_pending)
 		primaries &= initiator;
-	apply->outdate = drbd_twopc_heeded_primaries(msg, primaries,
-						     env->overtaken);
+	apply->outdate = primaries;
 	/* An initiator that asks a Primary through others outdates itself. */
 	apply->peer_outdated = empty && env->primary &&
 			       end->primary_nodes & me &&

@@ -334,15 +334,6 @@ void drbd_twopc_merge(struct drbd_twopc_reply *sum,
 	sum->max_size = min(sum->max_size, yes->size);
 }
 
-/* Ignore the @overtaken ones, except in a promotion, which takes quorum. */
-u64 drbd_twopc_heeded_primaries(const struct drbd_twopc_msg *msg,
-				u64 primaries, u64 overtaken)
-{
-	if (drbd_twopc_role_value(msg) == DRBD_ROLE_PRIMARY)
-		return primaries;
-	return primaries & ~overtaken;
-}
-
 /*
  * The Primaries outside @near, whose writes this node misses. Those without
  * access to data do not count: our disk may be the last good copy.

@@ -140,8 +140,6 @@ bool drbd_twopc_count_reply(struct drbd_twopc_votes *votes, int from,
 			    enum drbd_twopc_cmd answer);
 void drbd_twopc_merge(struct drbd_twopc_reply *sum,
 		      const struct drbd_twopc_msg *yes);
-u64 drbd_twopc_heeded_primaries(const struct drbd_twopc_msg *msg,
-				u64 primaries, u64 overtaken);
 u64 drbd_twopc_far_primaries(const struct drbd_twopc_msg *commit, u64 near);
 
 /*

@@ -55,18 +55,20 @@ static bool drbd_twopc_has_data(struct drbd_resource *res, unsigned int d)
 }
 
 /*
- * Mask of the nodes that cannot have quorum if they turn out to be Primary
- * still: another Primary has left their disk behind, and ours is the only one
- * that could have resynced it. If we outdated ours for such a node, it would
- * no longer count us as a voter, and resume with old data.
+ * Mask of the nodes that have been replaced if they turn out to be Primary: we
+ * have left their disk behind, and no third one can have resynced it. Such a
+ * node must go on counting us as a voter, or it would resume with old data.
+ * We may have missed the end of our own resync of it, so this is no proof.
  */
 static u64 drbd_overtaken_nodes(struct drbd_resource *res)
 {
+	const struct drbd_state_vector *s = &res->st.s;
 	struct drbd_device *dev;
 	unsigned long volume;
 	u64 nodes = 0;
+	unsigned int c;
 
-	if (!res->st.s.quorum_on)
+	if (!s->quorum_on)
 		return 0;
 	xa_for_each(&res->devices, volume, dev) {
 		const struct drbd_uuids *ids = &dev->uuids;
@@ -82,9 +84,13 @@ static u64 drbd_overtaken_nodes(struct drbd_resource *res)
 			if (n != ids->self && ids->slots[n].flags & flags)
 				disks |= drbd_node_mask(n);
 		}
-		if (drbd_req_disk(dev) == DRBD_D_UP_TO_DATE &&
+		if (drbd_req_disk(dev) >= DRBD_D_OUTDATED &&
 		    hweight64(disks) == 1 && ids->slots[__ffs64(disks)].uuid)
 			nodes |= disks;
+	}
+	for (c = 0; c < s->nconn; c++) {
+		if (s->conn[c].new.cstate == DRBD_C_CONNECTED)
+			nodes &= ~drbd_node_mask(s->conn[c].node_id);
 	}
 	return nodes & ~res->cluster.last_primaries;
 }
@@ -738,8 +744,8 @@ static void drbd_twopc_propose(struct drbd_resource *res,
 	cl->known_lost &= ~apply->members | apply->departed;
 	if (drbd_twopc_is_connect(msg))
 		cl->known_lost = 0;
-	if (drbd_twopc_heeded_primaries(msg, apply->primary_nodes,
-					drbd_overtaken_nodes(res)))
+	if (drbd_twopc_role_value(msg) == DRBD_ROLE_PRIMARY ||
+	    apply->primary_nodes & ~drbd_overtaken_nodes(res))
 		cl->last_primaries = apply->primary_nodes;
 	drbd_twopc_update_unseen(res, msg->initiator, apply->primary_nodes);
 	if (hweight64(apply->primary_nodes) != 1)

@@ -1263,13 +1263,15 @@ void drbd_doubt_absent_nodes(struct drbd_peer_device *pd)
 /*
  * Connecting to a diskless Primary of the same generation makes our Outdated
  * disk UpToDate. But if another node was promoted meanwhile, that one no longer
- * counts us as a voter, and both would have quorum. Returns true if the connect
- * has to wait.
+ * counts us as a voter, and both would have quorum. Nor does a second Primary
+ * that we were outdated for. Returns true if the connect has to wait.
  */
 bool drbd_peer_primary_overtaken(struct drbd_peer_device *pd)
 {
 	struct drbd_device *dev = pd->dev;
+	u64 others = ~drbd_node_mask(pd->conn->node_id);
 	struct drbd_resource *res = dev->res;
+	const struct drbd_cluster *cl = &res->cluster;
 
 	guard(spinlock_irq)(&res->st.lock);
 	if (!res->st.s.quorum_on || pd->state.quorum ||
@@ -1277,8 +1279,10 @@ bool drbd_peer_primary_overtaken(struct drbd_peer_device *pd)
 	    pd->state.disk != DRBD_D_DISKLESS ||
 	    drbd_req_disk(dev) != DRBD_D_OUTDATED ||
 	    !drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.current_uuid) ||
-	    !res->cluster.last_primaries ||
-	    res->cluster.last_primaries & drbd_node_mask(pd->conn->node_id))
+	    !cl->last_primaries)
+		return false;
+	if (cl->last_primaries & ~others &&
+	    !(cl->had_two_primaries && cl->unseen_primaries & others))
 		return false;
 	if (!drbd_handshake_log_suppressed(pd->conn))
 		drbd_warn(pd, "is a Primary without quorum that has been overtaken; demote it\n");

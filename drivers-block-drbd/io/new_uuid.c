@@ -354,7 +354,8 @@ u64 drbd_absent_disks(struct drbd_device *dev, enum drbd_disk least)
  * sent it has said which ones it did; otherwise, the bitmap UUIDs tell.
  *
  * If that Primary is lost, its last UUID may never reach the disks. Go back to
- * theirs then.
+ * theirs then. If its own disk has that UUID, it takes quorum to make that one
+ * go back too.
  */
 void drbd_expose_later_uuid(struct drbd_device *dev)
 {
@@ -368,8 +369,11 @@ void drbd_expose_later_uuid(struct drbd_device *dev)
 	drbd_volume_uuid_env(dev, &env);
 	if (env.role != DRBD_ROLE_PRIMARY || env.disk >= DRBD_D_NEGOTIATING)
 		return;
-	orphaned = env.had_two_primaries && !drbd_uuid_authoritative(&env) &&
-		   !drbd_uuid_equal(dev->uuids.exposed, exposed->created);
+	if (dev->res->st.s.quorum_on)
+		orphaned = !drbd_uuid_equal(dev->uuids.exposed, exposed->created);
+	else
+		orphaned = drbd_uuid_equal(dev->uuids.exposed, exposed->followed);
+	orphaned &= env.had_two_primaries && !drbd_uuid_authoritative(&env);
 	for (node = 0; node < DRBD_NODES; node++) {
 		const struct drbd_uuid_peer *peer = &env.peer[node];
 		const struct drbd_peer_uuids *view = peer->uuids;

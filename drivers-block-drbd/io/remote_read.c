@@ -244,33 +244,50 @@ static void drbd_peer_read_start(struct drbd_peer_device *pd,
 		drbd_peer_read_submit(rd, false);
 }
 
-/*
- * With protocols A and B, a write completes before it is on our disk. A
- * Secondary that has lost the Primary can open the device right away, and must
- * not read past such a write. It retries after P_NEG_DREPLY.
- */
-static bool drbd_peer_read_overtakes(struct drbd_peer_device *pd, u64 sector,
-				     u64 end)
+/* Is a write that overlaps @w, and had arrived by @time, not on disk yet? */
+static bool drbd_async_write_pending(struct drbd_device *dev,
+				     const struct drbd_wire_block *w, u64 time)
 {
-	struct drbd_resource *res = pd->dev->res;
+	u64 end = w->sector + (w->blksize >> SECTOR_SHIFT);
 	struct drbd_connection *conn;
 	struct drbd_peer_req *req;
 	unsigned long node;
 
-	if (READ_ONCE(pd->state.role) == DRBD_ROLE_PRIMARY)
-		return false;
-	guard(spinlock_irq)(&res->st.lock);
-	xa_for_each(&res->connections, node, conn) {
+	guard(spinlock_irq)(&dev->res->st.lock);
+	xa_for_each(&dev->res->connections, node, conn) {
 		if (conn->conf.wire_protocol == DRBD_PROTOCOL_C)
 			continue;
 		list_for_each_entry(req, &conn->in.order, order) {
-			if (req->stage != DRBD_PEER_REQ_WAIT_PEER_ACK &&
-			    req->pd->dev == pd->dev && req->sector < end &&
-			    req->sector + (req->bytes >> SECTOR_SHIFT) > sector)
+			if (req->stage == DRBD_PEER_REQ_WAIT_PEER_ACK ||
+			    req->pd->dev != dev ||
+			    time_after64(req->begun, time))
+				continue;
+			if (req->sector < end &&
+			    req->sector + (req->bytes >> SECTOR_SHIFT) > w->sector)
 				return true;
 		}
 	}
 	return false;
+}
+
+/*
+ * With protocols A and B, a write completes before it is on our disk. A
+ * Secondary that has lost the Primary can open the device right away, and must
+ * not read past such a write. Returns false if it is still pending after
+ * ping-timeout.
+ */
+static bool drbd_peer_read_await_writes(struct drbd_peer_device *pd,
+					const struct drbd_wire_block *w)
+{
+	long timeout = READ_ONCE(pd->conn->conf.ping_timeo) * HZ / 10;
+	struct drbd_device *dev = pd->dev;
+	u64 now = get_jiffies_64();
+
+	if (READ_ONCE(pd->state.role) == DRBD_ROLE_PRIMARY)
+		return true;
+	return wait_event_idle_timeout(dev->res->st.wait,
+				       !drbd_async_write_pending(dev, w, now),
+				       timeout);
 }
 
 /* Handle P_DATA_REQUEST. An error drops the connection. */
@@ -291,7 +308,7 @@ int drbd_got_data_request(struct drbd_connection *conn,
 		return -EPROTO;
 	wait_event_idle(st->wait, READ_ONCE(conn->in.reads) < MAX_READS);
 	if (drbd_conn_cstate(conn) == DRBD_C_CONNECTING ||
-	    drbd_peer_read_overtakes(pd, w->sector, end) ||
+	    !drbd_peer_read_await_writes(pd, w) ||
 	    !drbd_peer_read_get_ldev(pd))
 		return drbd_send_neg_ack(pd, DRBD_P_NEG_DREPLY, w->sector,
 					 w->block_id, w->blksize);

@@ -124,6 +124,27 @@ void drbd_volume_uuid_env(struct drbd_device *dev, struct drbd_uuid_env *env)
 }
 
 /*
+ * Has a disk with the exposed UUID left that of @node behind with @uuid? It
+ * may have been lost since.
+ */
+static bool drbd_exposed_left_behind(struct drbd_device *dev, int node, u64 uuid)
+{
+	struct drbd_connection *conn;
+	struct drbd_peer_device *pd;
+	unsigned long n;
+
+	if (drbd_uuid_unset(uuid) || drbd_uuid_equal(uuid, dev->uuids.exposed))
+		return false;
+	xa_for_each(&dev->res->connections, n, conn) {
+		pd = xa_load(&conn->peer_devices, dev->volume);
+		if (pd && drbd_uuid_equal(pd->uuids.bitmap[node], uuid) &&
+		    drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.exposed))
+			return true;
+	}
+	return false;
+}
+
+/*
  * Update the state rule inputs that depend on several UUID sets. @d is the
  * device's index in the state.
  */
@@ -141,14 +162,23 @@ void drbd_volume_refresh_uuids(struct drbd_device *dev, unsigned int d)
 		struct drbd_state_pd *sp = drbd_state_pd(s, d, c);
 		int node = s->conn[c].node_id;
 		const struct drbd_peer_uuids *view = env.peer[node].uuids;
+		struct drbd_connection *conn =
+			xa_load(&dev->res->connections, node);
+		struct drbd_peer_device *pd =
+			conn ? xa_load(&conn->peer_devices, dev->volume) : NULL;
 
 		sp->uuids_stale = view &&
 				  drbd_uuid_stale(&dev->uuids, &env, node);
+		/* One of two Primaries may be lost during a handshake. */
+		if (pd && pd->told.primaries & ~drbd_uuid_authoritative(&env))
+			sp->uuids_stale = true;
 		sp->has_exposed = (client || env.disk == DRBD_D_UP_TO_DATE) &&
 				  view &&
 				  drbd_peer_has_uuid(view, dev->uuids.exposed);
 		sp->newer_peers = client && view ?
 			drbd_diskless_newer_peers(&dev->uuids, &env, node) : 0;
+		sp->left_behind = client && view &&
+			drbd_exposed_left_behind(dev, node, view->current_uuid);
 	}
 }
 

@@ -703,6 +703,8 @@ drbd_uuids_prepare_send(struct drbd_peer_device *pd, u64 flags,
 			.flags = out->flags,
 			.bits = bits,
 		};
+		if (!drbd_uuid_stable(&env))
+			pd->told.primaries = drbd_uuid_authoritative(&env);
 		if (flags & DRBD_UUID_FLAG_GOT_STABLE)
 			drbd_uuid_record_got_stable(&pd->questions, &dev->uuids,
 						    &env.peer[node], out,

@@ -277,17 +277,17 @@ static bool peer_raised_unseen(const struct rule_ctx *at)
 }
 
 /*
- * Reset what is no longer known about a lost peer. A sync target that is not
- * paused and has no bits left may have just become UpToDate. As DUnknown, it
- * still counts as a voter, or both partitions could consider themselves the
- * last one with good data. The same goes for an Established peer without bits,
- * which has another source or is about to skip the initial sync.
+ * Reset what is no longer known about a lost peer. A sync target that has no
+ * bits left may have just become UpToDate. As DUnknown, it still counts as a
+ * voter, or both partitions could consider themselves the last one with good
+ * data. The same goes for any other Inconsistent peer without bits, which may
+ * have another source, or be about to skip the initial sync.
  */
 static void reset_lost_peer(const struct rule_ctx *at)
 {
 	struct drbd_state_pd *pd = at->pd;
 	bool rising = pd->old.repl == DRBD_R_SYNC_SOURCE ||
-		      (pd->old.repl == DRBD_R_ESTABLISHED &&
+		      (pd->old.repl >= DRBD_R_ESTABLISHED &&
 		       pd->new.disk == DRBD_D_INCONSISTENT &&
 		       at->dev->old.disk == DRBD_D_UP_TO_DATE);
 

@@ -157,6 +157,7 @@ struct drbd_uuids_sent {
 	u64 bitmap_uuid;	/* bitmap UUID for the peer */
 	u64 flags;		/* DRBD_UUID_FLAG_* */
 	u64 bits;		/* number of out-of-sync bits for the peer */
+	u64 primaries;		/* our Primary neighbors, if we were unstable */
 	bool no_disk;		/* sent without a disk, so only @current_uuid */
 };
 

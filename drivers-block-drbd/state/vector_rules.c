@@ -943,8 +943,8 @@ bool drbd_state_resync_rolls_back(const struct drbd_state_vector *s,
 }
 
 /*
- * Does an UpToDate peer have newer data than peer @c? One with the exposed UUID
- * also counts if it has been outdated, as that may be for a stale Primary.
+ * Is there newer data than that of peer @c? It may be on an UpToDate peer, or
+ * be the exposed generation, even if its disks have been outdated or lost.
  * Always false unless this node is a diskless Secondary.
  */
 bool drbd_state_peer_superseded(const struct drbd_state_vector *s,
@@ -953,14 +953,11 @@ bool drbd_state_peer_superseded(const struct drbd_state_vector *s,
 	u64 newer = drbd_state_pd(s, d, c)->newer_peers;
 	unsigned int other;
 
+	if (drbd_state_pd(s, d, c)->left_behind)
+		return true;
 	for (other = 0; newer && other < s->nconn; other++) {
-		const struct drbd_state_pd *pd = drbd_state_pd(s, d, other);
-
-		if (!(newer & drbd_node_mask(s->conn[other].node_id)))
-			continue;
-		if (pd->new.disk == DRBD_D_UP_TO_DATE ||
-		    (pd->new.disk == DRBD_D_OUTDATED &&
-		     drbd_uuid_equal(pd->current_uuid, s->dev[d].exposed_uuid)))
+		if (newer & drbd_node_mask(s->conn[other].node_id) &&
+		    drbd_state_pd(s, d, other)->new.disk == DRBD_D_UP_TO_DATE)
 			return true;
 	}
 	return false;

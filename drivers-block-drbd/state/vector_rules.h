@@ -266,6 +266,8 @@ struct drbd_state_pd {
 	bool lags;
 	/* the peer has the exposed data generation or a descendant of it */
 	bool has_exposed;
+	/* on a diskless Secondary: the exposed generation has left it behind */
+	bool left_behind;
 	/*
 	 * the peer reports that it is our sync target, while we are still
 	 * Established; it goes first in the resync after a resize
