@@ -205,7 +205,8 @@ static bool drbd_may_rotate_uuid_84(const struct drbd_uuids *ids,
 /*
  * If the disk has failed meanwhile, it is unknown which UUID it holds. An
  * UpToDate peer must then get the new one, to recognize the disk either way.
- * Without such a peer, go back to @old, so that the disk can be attached again.
+ * Without such a peer, or after a demotion, when none would adopt it, go back
+ * to @old, so that the disk can be attached again.
  *
  * The slots and the history may keep @old, which is harmless: equal current
  * UUIDs are tested for first. The attach still needs a demotion if @old is
@@ -219,7 +220,8 @@ static bool drbd_new_uuid_revert(struct drbd_device *dev, u64 old)
 	guard(spinlock_irq)(&st->lock);
 	d = drbd_states_dev(st, dev->volume);
 	if (d < 0 || st->s.dev[d].old.disk > DRBD_D_FAILED ||
-	    drbd_state_has_good_data(&st->s, d, DRBD_OLD))
+	    (st->s.old.role == DRBD_ROLE_PRIMARY &&
+	     drbd_state_has_good_data(&st->s, d, DRBD_OLD)))
 		return false;
 	dev->reverted = dev->uuids.current_uuid;
 	dev->reverted_to = old;

@@ -236,6 +236,10 @@ u64 drbd_diskless_rotate_uuid(struct drbd_uuids *ids, struct drbd_uuid_env *env,
 		if (env->peer[n].disk == DRBD_D_NEGOTIATING &&
 		    env->disk >= DRBD_D_INCONSISTENT)
 			continue;
+		/* Our attaching disk must go by the real UUID of a bad one. */
+		if (env->disk == DRBD_D_NEGOTIATING &&
+		    env->peer[n].disk == DRBD_D_INCONSISTENT)
+			continue;
 		/* Outdated and Consistent peers get it, but do not adopt it. */
 		if (env->peer[n].uuids &&
 		    env->peer[n].disk != DRBD_D_OUTDATED &&

@@ -838,13 +838,13 @@ static void distrust_peer(const struct rule_ctx *at)
 /*
  * A diskless node must not read from peers of two data generations, or write to
  * both under one new UUID. While a Primary is connected, a peer may simply not
- * have reported its new UUID yet.
+ * have reported its new UUID yet, unless a bitmap UUID says otherwise.
  */
 static void distrust_older_peer(const struct rule_ctx *at)
 {
 	if (at->pd->new.disk == DRBD_D_UP_TO_DATE &&
 	    drbd_state_peer_superseded(at->s, at->d, at->c) &&
-	    !drbd_state_peer_is_primary(at->s))
+	    (at->pd->left_behind || !drbd_state_peer_is_primary(at->s)))
 		at->pd->new.disk = DRBD_D_CONSISTENT;
 }
 

@@ -142,6 +142,22 @@ u32 drbd_md_device_flags(const struct drbd_state_vector *s, unsigned int d)
 }
 
 /*
+ * Can the sync target @pd become UpToDate before we have stored that? It only
+ * waits for a Primary. If a Secondary crashed just then, it would come back
+ * with quorum although it lacks that vote. A crashed Primary keeps the record,
+ * as it must not revert a UUID that its target has.
+ */
+static bool md_peer_may_finish(const struct drbd_state_vector *s,
+			       unsigned int d, const struct drbd_state_pd *pd)
+{
+	if (pd->new.repl == DRBD_R_OFF)
+		return false;
+	return pd->finishing ||
+	       (s->quorum_on && s->new.role != DRBD_ROLE_PRIMARY &&
+		!s->dev[d].new.crashed_primary);
+}
+
+/*
  * The flags of peer @c in the new state; they only change if it has a bitmap
  * slot. Not to be called while the local disk is Negotiating.
  */
@@ -150,7 +166,6 @@ u32 drbd_md_peer_flags(const struct drbd_state_vector *s, unsigned int d,
 {
 	const struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
 	u32 flags = s->dev[d].slot_flags[s->conn[c].node_id];
-	bool finishing = pd->finishing && pd->new.repl > DRBD_R_OFF;
 	enum drbd_disk disk = pd->new.disk;
 
 	if (!(flags & DRBD_MDF_HAVE_BITMAP))
@@ -158,8 +173,9 @@ u32 drbd_md_peer_flags(const struct drbd_state_vector *s, unsigned int d,
 	flags = md_assign_flag(flags, DRBD_MDF_PEER_CONNECTED,
 			       pd->new.repl > DRBD_R_OFF);
 	flags = md_assign_flag(flags, DRBD_MDF_PEER_OUTDATED,
-			       (disk == DRBD_D_INCONSISTENT && !finishing) ||
-			       disk == DRBD_D_OUTDATED);
+			       disk == DRBD_D_OUTDATED ||
+			       (disk == DRBD_D_INCONSISTENT &&
+				!md_peer_may_finish(s, d, pd)));
 	flags = md_assign_flag(flags, DRBD_MDF_PEER_FENCING,
 			       s->conn[c].fencing != DRBD_FENCING_DONT_CARE);
 	if (md_peer_has_disk(pd))

@@ -486,7 +486,7 @@ static bool all_in_one_generation(void)
 			return false;
 	for_each_member(n)
 		for_each_volume(v) {
-			if (!no_disk(n, v) && (!good(n, v) || n->vol[v].behind))
+			if (!no_disk(n, v) && !good(n, v))
 				return false;
 			for_each_id(peer, n->peers) {
 				const struct node *m = world.node[peer];
@@ -506,8 +506,12 @@ static void expire_excuses(void)
 {
 	if (world.split_brain || !all_in_one_generation())
 		return;
-	for_each_volume(v)
-		diverged[v] = forked[v] = false;
+	for_each_volume(v) {
+		diverged[v] = forked[v] = in_minority[v] = used_in_minority[v] = false;
+		/* If two Primaries have left each other behind, there was no current disk to catch up with. */
+		for_each_member(n)
+			n->vol[v].behind = n->vol[v].catching_up = false;
+	}
 	memset(raised, 0, sizeof(raised));
 	memset(cut_off, 0, sizeof(cut_off));
 	new_generation_lost = false;
