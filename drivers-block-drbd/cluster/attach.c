@@ -775,6 +775,38 @@ static noinline_for_stack u64 drbd_attach_newer_peers(struct drbd_device *dev)
 	return newer;
 }
 
+/* Does the peer lack quorum, and the data that this Secondary exposes? */
+static bool drbd_peer_is_outvoted(struct drbd_connection *conn,
+				  struct drbd_device *dev)
+{
+	struct drbd_peer_device *pd;
+	struct drbd_state_pd *sp;
+
+	guard(spinlock_irq)(&dev->res->st.lock);
+	pd = drbd_device_peer(dev, conn->node_id);
+	sp = pd ? drbd_pd_state(pd) : NULL;
+	return sp && dev->res->st.s.old.role == DRBD_ROLE_SECONDARY &&
+	       sp->old.repl != DRBD_R_OFF && !pd->state.quorum &&
+	       sp->old.disk == DRBD_D_CONSISTENT &&
+	       pd->state.disk == DRBD_D_UP_TO_DATE;
+}
+
+/*
+ * Such a peer does not count our vote. But it would once it saw the old UUID of
+ * our disk, and a replaced Primary would resume. A handshake prevents that.
+ */
+static void drbd_attach_drop_outvoted(struct drbd_device *dev)
+{
+	struct drbd_connection *conn;
+
+	drbd_for_each_connection(dev->res, conn) {
+		if (!drbd_peer_is_outvoted(conn, dev))
+			continue;
+		drbd_warn(conn, "peer has old data and no quorum; reconnecting\n");
+		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+	}
+}
+
 static void drbd_attach_modify(struct drbd_resource *res,
 			       struct drbd_local_change *own, bool apply)
 {
@@ -878,6 +910,7 @@ static int drbd_attach_locked(struct drbd_attach_ctx *a)
 	if (rv < DRBD_SS_SUCCESS)
 		return rv;
 	a->attaching = true;
+	drbd_attach_drop_outvoted(dev);
 	mutex_lock(&dev->resizing);
 	rv = drbd_attach_setup_disk(a);
 	mutex_unlock(&dev->resizing);

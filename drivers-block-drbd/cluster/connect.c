@@ -169,7 +169,8 @@ void drbd_collect_revert_limits(struct drbd_peer_device *pd,
 		    !(other->notified & DRBD_HS_MAYBE_UNUSED))
 			h->unconfirmed_absent = true;
 	}
-	if (h->crashed || (h->disk == DRBD_D_INCONSISTENT && !h->is_target))
+	if (h->crashed || (sd && sd->old.primary_lost_quorum) ||
+	    (h->disk == DRBD_D_INCONSISTENT && !h->is_target))
 		h->defer_resync = h->unconfirmed_absent;
 }
 

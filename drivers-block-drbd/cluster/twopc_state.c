@@ -243,7 +243,8 @@ enum drbd_rv drbd_twopc_propose_remote(struct drbd_states *st,
 		st->s.conn[c].new.peer_role =
 			FIELD_GET(DRBD_STATE_PEER, change.val);
 	/* Set it in the old state, which outlasts the check of a PREPARE. */
-	if (st->s.conn[c].new.peer_role == DRBD_ROLE_PRIMARY)
+	if (st->s.conn[c].new.peer_role == DRBD_ROLE_PRIMARY &&
+	    st->s.conn[c].old.cstate == DRBD_C_CONNECTED)
 		st->s.conn[c].old.may_be_primary = true;
 	if (all && change.mask & DRBD_STATE_CONN && conn <= DRBD_C_CONNECTED)
 		drbd_state_set_cstate(&st->s, c, conn);

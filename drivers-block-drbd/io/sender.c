@@ -1050,6 +1050,31 @@ static void drbd_note_lagging_peer(struct drbd_resource *res, int node)
 	}
 }
 
+/*
+ * The lost @node may resync an absent disk to our generation. That one would
+ * lack the same writes, and not show whether @node has rebooted.
+ */
+static void drbd_note_copies(struct drbd_device *dev, int node)
+{
+	u64 uuid = dev->uuids.exposed;
+	int n;
+
+	for (n = 0; !drbd_uuid_unset(uuid) && n < DRBD_NODES; n++) {
+		struct drbd_peer_device *pd = drbd_device_peer(dev, n);
+
+		if (!pd || n == node || drbd_pd_repl(pd) != DRBD_R_OFF ||
+		    (pd->state.disk >= DRBD_D_OUTDATED &&
+		     drbd_uuid_equal(pd->uuids.current_uuid, uuid)))
+			continue;
+		if (drbd_uuid_equal(dev->lagged[node], uuid))
+			dev->lagged[n] = uuid;
+		if (drbd_uuid_equal(dev->unflushed[node], uuid)) {
+			dev->unflushed[n] = uuid;
+			dev->cache_lost |= drbd_node_mask(n);
+		}
+	}
+}
+
 /* Check all volumes, or two peers could each be refused for the other. */
 static bool drbd_may_lack_writes(struct drbd_resource *res, int node)
 {
@@ -1088,9 +1113,14 @@ bool drbd_flushed_disk_absent(struct drbd_device *dev, int node)
 /* Call before the requests drop the lost @node; see drbd_peer_lagged(). */
 void drbd_note_lost_writes(struct drbd_resource *res, int node)
 {
+	struct drbd_device *dev;
+	unsigned long v;
+
 	drbd_note_unflushed(res, node);
 	drbd_note_flushed(res, node);
 	drbd_note_lagging_peer(res, node);
+	xa_for_each(&res->devices, v, dev)
+		drbd_note_copies(dev, node);
 }
 
 /*

@@ -184,6 +184,28 @@ static void drbd_resync_keep_unconfirmed(struct drbd_device *dev,
 	}
 }
 
+/*
+ * May the generation of the source be the last one of a lost Primary that is
+ * fencing us? It goes on writing once it has fenced the source too.
+ */
+static bool drbd_source_follows_fencer(struct drbd_peer_device *pd)
+{
+	const struct drbd_state_vector *s = &pd->dev->res->st.s;
+	unsigned int c;
+
+	for (c = 0; c < s->nconn; c++) {
+		int node = s->conn[c].node_id;
+
+		if (s->conn[c].old.was_primary &&
+		    s->conn[c].old.cstate < DRBD_C_CONNECTED &&
+		    drbd_state_relies_on_fencing(s, c) &&
+		    (!pd->uuids.bitmap[node] ||
+		     !(pd->dev->uuids.slots[node].flags & DRBD_MDF_HAVE_BITMAP)))
+			return true;
+	}
+	return false;
+}
+
 static void drbd_resync_adopt_uuids(struct drbd_peer_device *pd,
 				    const struct drbd_resync_result *result,
 				    struct drbd_resync_findings *found)
@@ -204,7 +226,7 @@ static void drbd_resync_adopt_uuids(struct drbd_peer_device *pd,
 			     drbd_node_mask(pd->conn->node_id) : 0;
 	/* An outdate command and unacked writes concern the old generation. */
 	if (!drbd_uuid_equal(dev->uuids.current_uuid, pd->uuids.current_uuid)) {
-		dev->outdated = false;
+		dev->outdated &= drbd_source_follows_fencer(pd);
 		dev->orphaned = 0;
 	}
 	found->outdated = drbd_uuid_resync_finished(&dev->uuids, &env,

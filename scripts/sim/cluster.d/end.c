@@ -190,6 +190,8 @@ static bool come_to_rest(bool keep_primary, const char *when)
 		force_primary();
 		return come_to_rest(false, "after primary --force");
 	}
+	if (!why && keep_primary && judge_resync_awaits_demotion())
+		return true;
 	/* Wrong data is the worse fault. */
 	for (struct repair repair = {}; (!why || !why_not_in_sync()) && !judge_at_rest(why ? NULL : &repair);) {
 		sim_sleep(2 * SEC);

@@ -243,6 +243,14 @@ static bool writer_gone(const struct io *w)
 	return w->life->dead || w->life->tenure != w->tenure;
 }
 
+static bool writer_replaced(const struct io *w)
+{
+	for_each_member(n)
+		if (n != w->life->node && n->view.primary && n->life->tenure_start > w->end && !(n->view.connected & ID(w->life->node)))
+			return !world.dual;
+	return false;
+}
+
 /* Protocols A and B complete a write that a peer does not have yet. */
 static bool never_arrived(const struct io *w)
 {
@@ -287,6 +295,11 @@ static bool failed_before_stored(const struct io *w)
 	return true;
 }
 
+static bool is_target(enum drbd_repl repl)
+{
+	return repl == DRBD_R_SYNC_TARGET || repl == DRBD_R_PAUSED_SYNC_T;
+}
+
 static void find_excuses(bool power_failure)
 {
 	for_each_io(w) {
@@ -303,6 +316,11 @@ static void find_excuses(bool power_failure)
 			excuse(w, "the protocol is A, and the last disk of a diskless Primary failed before it stored it");
 			continue;
 		}
+		/* A resync from such a disk passes the loss on. */
+		for_each_id(id, w->dropped)
+			for_each_id(peer, world.node[id]->view.connected & ~w->offered)
+				if (is_target(world.node[peer]->view.vol[w->vol].repl[id]) && !has(world.node[id], w))
+					w->dropped |= 1U << peer;
 		for_each_id(id, w->dropped)
 			if (has(world.node[id], w))
 				w->dropped &= ~(1U << id);
@@ -310,7 +328,7 @@ static void find_excuses(bool power_failure)
 			continue;
 		for_each_id(id, good_disks_of(w->life->node, w->vol))
 			reachable |= has(world.node[id], w);
-		if (writer_gone(w) || (power_failure && !reachable))
+		if (writer_gone(w) || writer_replaced(w) || (power_failure && !reachable))
 			excuse(w, "it was not flushed, and a disk lost its cache");
 	}
 }
@@ -504,8 +522,12 @@ static bool all_in_one_generation(void)
 /* What happened before the cluster was whole again excuses nothing that happens afterwards. */
 static void expire_excuses(void)
 {
-	if (world.split_brain || !all_in_one_generation())
+	if (!all_in_one_generation())
 		return;
+	/* The schedule has resolved it. */
+	if (world.split_brain)
+		judge_discard(world.nodes);
+	world.split_brain = false;
 	for_each_volume(v) {
 		diverged[v] = forked[v] = in_minority[v] = used_in_minority[v] = false;
 		/* If two Primaries have left each other behind, there was no current disk to catch up with. */
@@ -599,11 +621,6 @@ void judge_observe(void)
 			if (world.net_conf.two_primaries && world.res_opts.quorum && m != n && n->view.primary && m->view.primary &&
 			    !(n->view.connected & ID(m)) && n->view.connected & m->view.connected)
 				unguarded = "two Primaries have lost their link, but not the node between them";
-}
-
-static bool is_target(enum drbd_repl repl)
-{
-	return repl == DRBD_R_SYNC_TARGET || repl == DRBD_R_PAUSED_SYNC_T;
 }
 
 /*
@@ -1365,6 +1382,23 @@ static bool never_compared(int vol, u64 sector)
 				return true;
 	}
 	return false;
+}
+
+/* Blocks of a failed write are marked, and quorum-minimum-redundancy cannot spare a disk for their resync. */
+bool judge_resync_awaits_demotion(void)
+{
+	int needed = world.res_opts.quorum_min_redundancy, disks = 0;
+	bool primary = false, failed = false;
+
+	for_each_member(n) {
+		disks += !n->diskless;
+		primary |= n->view.primary && !n->diskless;
+	}
+	for_each_io(w)
+		failed |= !w->acked && w->kind != IO_READ;
+	if (needed == DRBD_QUORUM_MAJORITY)
+		needed = disks / 2 + 1;
+	return primary && failed && world.res_opts.quorum && needed >= disks && marked_sectors();
 }
 
 /*
