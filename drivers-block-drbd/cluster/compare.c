@@ -258,6 +258,40 @@ void drbd_handshake_compare(struct drbd_peer_device *pd, bool attach,
 	drbd_handshake_handle_notices(pd, notices | r->notices);
 }
 
+/* Is @old a diskless Primary that only lacks quorum, and is @new ahead of it? */
+static bool drbd_has_replaced(const struct drbd_peer_device *new,
+			      const struct drbd_peer_device *old)
+{
+	return old->state.role == DRBD_ROLE_PRIMARY && !old->state.quorum &&
+	       old->state.disk == DRBD_D_DISKLESS && !old->state.susp_nod &&
+	       new->state.disk == DRBD_D_UP_TO_DATE &&
+	       new->uuids_valid && old->uuids_valid &&
+	       !drbd_uuid_equal(new->uuids.current_uuid,
+				old->uuids.current_uuid) &&
+	       drbd_peer_has_uuid(&new->uuids, old->uuids.current_uuid);
+}
+
+/*
+ * A connect that joins such nodes outdates the newer disks. Ours could then be
+ * resynced from an old one, and make their votes count for the old Primary.
+ */
+static bool drbd_joins_replaced_primary(struct drbd_peer_device *pd)
+{
+	struct drbd_peer_device *other;
+	int n;
+
+	if (pd->dev->res->cluster.had_two_primaries)
+		return false;
+	for (n = 0; n < DRBD_NODES; n++) {
+		other = drbd_device_peer(pd->dev, n);
+		if (other && drbd_pd_repl(other) != DRBD_R_OFF &&
+		    (drbd_has_replaced(pd, other) ||
+		     drbd_has_replaced(other, pd)))
+			return true;
+	}
+	return false;
+}
+
 /*
  * While its @disk attaches or detaches, a Secondary compares no UUIDs. If it
  * connected to an older disk then, it would expose that one's UUID and give it
@@ -268,8 +302,11 @@ bool drbd_compare_waits(struct drbd_peer_device *pd, enum drbd_disk disk)
 	struct drbd_device *dev = pd->dev;
 
 	guard(spinlock_irq)(&dev->res->st.lock);
-	return dev->res->st.s.old.role == DRBD_ROLE_SECONDARY &&
-	       disk > DRBD_D_DISKLESS && disk < DRBD_D_NEGOTIATING &&
+	if (dev->res->st.s.old.role == DRBD_ROLE_PRIMARY)
+		return false;
+	if (disk >= DRBD_D_NEGOTIATING)
+		return drbd_joins_replaced_primary(pd);
+	return disk > DRBD_D_DISKLESS &&
 	       !drbd_conn_is_84(pd->conn) && pd->uuids_valid &&
 	       pd->state.disk == DRBD_D_UP_TO_DATE &&
 	       !drbd_uuid_unset(dev->uuids.exposed) &&

@@ -60,10 +60,11 @@ bool drbd_peer_lags_exposed(struct drbd_peer_device *pd)
 }
 
 /*
- * This Primary has no data. Is the connecting peer another Primary, or next to
- * one, in a different generation? Its UUIDs need not show that as a successor:
- * it may have no disk, or be waiting for a resync. But once connected, that
- * node would pass for a second Primary. @repl is the result of the handshake.
+ * This Primary lacks data or quorum. Is the connecting peer another Primary, or
+ * next to one, in a different generation? Its UUIDs need not show that as a
+ * successor: it may have no disk, or be waiting for a resync. But once
+ * connected, that node would pass for a second Primary. @repl is the result of
+ * the handshake.
  */
 bool drbd_peer_has_other_primary(struct drbd_peer_device *pd,
 				 enum drbd_repl repl)
@@ -75,9 +76,11 @@ bool drbd_peer_has_other_primary(struct drbd_peer_device *pd,
 
 	lockdep_assert_held(&st->lock);
 
-	if (d < 0 || st->s.old.role != DRBD_ROLE_PRIMARY ||
-	    st->s.dev[d].old.disk > DRBD_D_OUTDATED ||
-	    drbd_state_has_good_data(&st->s, d, DRBD_OLD))
+	if (d < 0 || st->s.old.role != DRBD_ROLE_PRIMARY)
+		return false;
+	if (st->s.dev[d].old.have_quorum &&
+	    (st->s.dev[d].old.disk > DRBD_D_OUTDATED ||
+	     drbd_state_has_good_data(&st->s, d, DRBD_OLD)))
 		return false;
 	if (!drbd_two_primaries_allowed(dev->res) ||
 	    drbd_has_second_primary(pd->conn) || drbd_conn_is_84(pd->conn))

@@ -672,7 +672,7 @@ static noinline_for_stack bool drbd_peer_lagged(struct drbd_peer_device *pd)
 
 	guard(spinlock_irq)(&dev->res->st.lock);
 	drbd_volume_uuid_env(dev, &env);
-	if (env.disk < DRBD_D_NEGOTIATING && pd->state.disk >= DRBD_D_OUTDATED) {
+	if (env.disk < DRBD_D_OUTDATED && pd->state.disk >= DRBD_D_OUTDATED) {
 		list_for_each_entry(req, &dev->res->writes, writes)
 			drbd_req_mark_lagged(req);
 	}
@@ -680,7 +680,7 @@ static noinline_for_stack bool drbd_peer_lagged(struct drbd_peer_device *pd)
 		*lagged = 0;
 		dev->unflushed[pd->conn->node_id] = 0;
 	}
-	if (env.disk >= DRBD_D_NEGOTIATING || !pd->uuids_valid)
+	if (env.disk >= DRBD_D_OUTDATED || !pd->uuids_valid)
 		return false;
 	if (drbd_peer_lost_cache(pd)) {
 		/* Remember that there is a better disk, as we may lose that. */
@@ -1418,7 +1418,7 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 	else
 		rep.repl = drbd_repl_from_peer_state(pd, rep.own, rep.repl,
 						     state, &rep.neg);
-	if (rep.last_disk <= DRBD_D_NEGOTIATING && drbd_peer_lagged(pd)) {
+	if (drbd_peer_data_is_new(pd, rep.last_disk) && drbd_peer_lagged(pd)) {
 		drbd_warn(pd, "may lack completed writes; reconnecting\n");
 		return -EAGAIN;
 	}

@@ -261,6 +261,7 @@ void drbd_req_confirm_generation(struct drbd_device *dev);
 /* reply.c */
 void drbd_req_mark_lagged(struct drbd_req *req);
 bool drbd_waits_for_other_peer(struct drbd_connection *conn);
+void drbd_req_repeat_held(struct drbd_device *dev);
 bool drbd_peer_is_essential(struct drbd_connection *conn);
 u64 drbd_net_timeout(struct drbd_connection *conn);
 void drbd_disk_timeout_start(struct drbd_device *dev);
@@ -307,6 +308,7 @@ int drbd_outgoing_init(struct drbd_connection *conn);
 void drbd_outgoing_destroy(struct drbd_connection *conn);
 void drbd_outgoing_up(struct drbd_connection *conn);
 void drbd_outgoing_stop(struct drbd_connection *conn);
+bool drbd_peer_data_is_new(struct drbd_peer_device *pd, enum drbd_disk last);
 bool drbd_flushed_disk_absent(struct drbd_device *dev, int node);
 void drbd_note_lost_writes(struct drbd_resource *res, int node);
 void drbd_outgoing_lost(struct drbd_connection *conn);

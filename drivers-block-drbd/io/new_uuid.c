@@ -105,12 +105,14 @@ static bool drbd_may_start_generation(struct drbd_device *dev, bool forced)
 /*
  * Check again, and keep the lock until the UUID is rotated. Otherwise, it could
  * leave behind the very peers whose loss has just cost us quorum. @own_data
- * must still hold too: a disk that has just failed has to be left behind.
+ * must still hold too: a disk that has just failed has to be left behind. And a
+ * handshake that has just begun may have sent the old UUID.
  */
 static bool drbd_claim_rotation(struct drbd_device *dev, bool forced,
 				bool own_data)
 {
 	if (!drbd_may_start_generation(dev, forced) ||
+	    __drbd_uuids_frozen(dev) ||
 	    own_data != (drbd_req_disk(dev) == DRBD_D_UP_TO_DATE))
 		return false;
 	drbd_req_state(dev)->old.want_new_uuid = false;
@@ -493,25 +495,24 @@ static bool drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 bool drbd_volume_new_uuid(struct drbd_device *dev, bool forced)
 {
 	struct drbd_states *st = &dev->res->st;
-	bool done = false;
+	bool done, own_data;
 
-	if (!drbd_generation_lock(dev))
-		return false;
-	spin_lock_irq(&st->lock);
-	while (!done && drbd_may_start_generation(dev, forced)) {
-		bool own_data = drbd_req_disk(dev) == DRBD_D_UP_TO_DATE;
-
-		dev->generating = true;
-		spin_unlock_irq(&st->lock);
-		if (own_data)
-			done = drbd_new_uuid_on_disk(dev, forced);
-		else
-			done = drbd_new_uuid_diskless(dev, forced);
+	do {
+		if (!drbd_generation_lock(dev))
+			return false;
 		spin_lock_irq(&st->lock);
-	}
-	dev->generating = false;
-	spin_unlock_irq(&st->lock);
-	mutex_unlock(&dev->generation);
+		own_data = drbd_req_disk(dev) == DRBD_D_UP_TO_DATE;
+		done = !drbd_may_start_generation(dev, forced);
+		dev->generating = !done;
+		spin_unlock_irq(&st->lock);
+		if (!done && own_data)
+			done = drbd_new_uuid_on_disk(dev, forced);
+		else if (!done)
+			done = drbd_new_uuid_diskless(dev, forced);
+		scoped_guard(spinlock_irq, &st->lock)
+			dev->generating = false;
+		mutex_unlock(&dev->generation);
+	} while (!done);
 	return true;
 }
 

@@ -48,6 +48,23 @@ static void drbd_note_late_failure(struct drbd_req *req, int node)
 	req->lacking = 0;
 }
 
+/*
+ * Our disk has been resynced. The source may have lacked writes that are held
+ * for a lost peer, and undone them.
+ */
+void drbd_req_repeat_held(struct drbd_device *dev)
+{
+	struct drbd_req *req;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	list_for_each_entry(req, &dev->res->writes, writes) {
+		if (req->dev == dev && req->r.state & DRBD_REQ_HELD)
+			drbd_req_event(req, DRBD_REQ_EV_REPEAT, DRBD_NO_NODE,
+				       false);
+	}
+}
+
 /* Call as late as possible: the other peers may yet fail @req too. */
 void drbd_req_mark_lagged(struct drbd_req *req)
 {

@@ -1050,8 +1050,21 @@ static void drbd_note_lagging_peer(struct drbd_resource *res, int node)
 	}
 }
 
+/* Is the disk of @pd known to be of an older generation than we expose? */
+static bool drbd_disk_is_older(const struct drbd_peer_device *pd)
+{
+	const struct drbd_device *dev = pd->dev;
+
+	if (pd->state.disk >= DRBD_D_OUTDATED)
+		return !drbd_uuid_equal(pd->uuids.current_uuid,
+					dev->uuids.exposed);
+	return drbd_pd_repl(pd) == DRBD_R_OFF ||
+	       (drbd_uuid_equal(dev->exposed.newest, dev->uuids.exposed) &&
+		!(dev->exposed.newest_nodes & drbd_node_mask(pd->conn->node_id)));
+}
+
 /*
- * The lost @node may resync an absent disk to our generation. That one would
+ * The lost @node may resync an older disk to our generation. That one would
  * lack the same writes, and not show whether @node has rebooted.
  */
 static void drbd_note_copies(struct drbd_device *dev, int node)
@@ -1062,10 +1075,9 @@ static void drbd_note_copies(struct drbd_device *dev, int node)
 	for (n = 0; !drbd_uuid_unset(uuid) && n < DRBD_NODES; n++) {
 		struct drbd_peer_device *pd = drbd_device_peer(dev, n);
 
-		if (!pd || n == node || drbd_pd_repl(pd) != DRBD_R_OFF ||
-		    (pd->state.disk >= DRBD_D_OUTDATED &&
-		     drbd_uuid_equal(pd->uuids.current_uuid, uuid)))
+		if (!pd || n == node || !drbd_disk_is_older(pd))
 			continue;
+		dev->copies |= drbd_node_mask(n);
 		if (drbd_uuid_equal(dev->lagged[node], uuid))
 			dev->lagged[n] = uuid;
 		if (drbd_uuid_equal(dev->unflushed[node], uuid)) {
@@ -1073,6 +1085,27 @@ static void drbd_note_copies(struct drbd_device *dev, int node)
 			dev->cache_lost |= drbd_node_mask(n);
 		}
 	}
+}
+
+/*
+ * Has the connected peer got its data from a disk that we do not see? It has
+ * just attached, or was resynced while we had no good peer. @last is the disk
+ * state that it has reported before.
+ */
+bool drbd_peer_data_is_new(struct drbd_peer_device *pd, enum drbd_disk last)
+{
+	u64 peer = drbd_node_mask(pd->conn->node_id);
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	int d;
+
+	if (last <= DRBD_D_NEGOTIATING)
+		return true;
+	guard(spinlock_irq)(&st->lock);
+	d = drbd_states_dev(st, dev->volume);
+	return last <= DRBD_D_OUTDATED && pd->state.disk > DRBD_D_OUTDATED &&
+	       (dev->copies | dev->cache_lost) & peer && d >= 0 &&
+	       !drbd_state_has_good_data(&st->s, d, DRBD_OLD);
 }
 
 /* Check all volumes, or two peers could each be refused for the other. */

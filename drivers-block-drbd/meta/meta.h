@@ -208,6 +208,7 @@ u64 drbd_bm_partial_nodes(const struct drbd_device *dev);
 void drbd_uuid_mark_settled(struct drbd_peer_device *pd, bool got_stable);
 void drbd_device_state_changed(struct drbd_device *dev);
 void drbd_device_bits_set(struct drbd_device *dev, u32 slots);
+bool __drbd_uuids_frozen(struct drbd_device *dev);
 bool drbd_uuids_frozen(struct drbd_device *dev);
 bool drbd_generation_lock(struct drbd_device *dev);
 

@@ -339,8 +339,10 @@ static void drbd_peer_device_state_changed(struct drbd_device *dev,
 		dev->outlived &= ~peer;
 	}
 	/* It has caught up, so drbd_peer_lagged() need not refuse it again. */
-	if (sp->old.disk == DRBD_D_UP_TO_DATE && dev->cache_lost & peer) {
+	if (sp->old.disk == DRBD_D_UP_TO_DATE &&
+	    (dev->cache_lost | dev->copies) & peer) {
 		dev->cache_lost &= ~peer;
+		dev->copies &= ~peer;
 		dev->lagged[node_id] = 0;
 	}
 	/*
@@ -432,20 +434,25 @@ void drbd_device_bits_set(struct drbd_device *dev, u32 slots)
 	}
 }
 
-/* Is a handshake running, during which the UUIDs must not change? */
-bool drbd_uuids_frozen(struct drbd_device *dev)
+/* As drbd_uuids_frozen(), but the caller holds the state lock. */
+bool __drbd_uuids_frozen(struct drbd_device *dev)
 {
 	struct drbd_states *st = &dev->res->st;
+	int d = drbd_states_dev(st, dev->volume);
 	unsigned int c;
-	int d;
 
-	guard(spinlock_irq)(&st->lock);
-	d = drbd_states_dev(st, dev->volume);
 	for (c = 0; d >= 0 && c < st->s.nconn; c++) {
 		if (drbd_state_pd(&st->s, d, c)->handshake_running)
 			return true;
 	}
 	return false;
+}
+
+/* Is a handshake running, during which the UUIDs must not change? */
+bool drbd_uuids_frozen(struct drbd_device *dev)
+{
+	guard(spinlock_irq)(&dev->res->st.lock);
+	return __drbd_uuids_frozen(dev);
 }
 
 /*

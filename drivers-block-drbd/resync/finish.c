@@ -185,8 +185,8 @@ static void drbd_resync_keep_unconfirmed(struct drbd_device *dev,
 }
 
 /*
- * May the generation of the source be the last one of a lost Primary that is
- * fencing us? It goes on writing once it has fenced the source too.
+ * May the source have the last UUID of a lost Primary that is fencing us? That
+ * one does not know that we have missed it, and will not fence us again.
  */
 static bool drbd_source_follows_fencer(struct drbd_peer_device *pd)
 {
@@ -194,14 +194,9 @@ static bool drbd_source_follows_fencer(struct drbd_peer_device *pd)
 	unsigned int c;
 
 	for (c = 0; c < s->nconn; c++) {
-		int node = s->conn[c].node_id;
-
 		if (s->conn[c].old.was_primary &&
-		    s->conn[c].old.cstate < DRBD_C_CONNECTED &&
-		    drbd_state_relies_on_fencing(s, c) &&
-		    (!pd->uuids.bitmap[node] ||
-		     !(pd->dev->uuids.slots[node].flags & DRBD_MDF_HAVE_BITMAP)))
-			return true;
+		    drbd_state_relies_on_fencing(s, c))
+			return !pd->uuids.bitmap[s->node_id];
 	}
 	return false;
 }
@@ -234,6 +229,7 @@ static void drbd_resync_adopt_uuids(struct drbd_peer_device *pd,
 						    pd->resync.start_uuid,
 						    dev->res->dagtag.now);
 	drbd_resync_keep_unconfirmed(dev, &env);
+	drbd_req_repeat_held(dev);
 	/* If a new UUID arrives before the state change, this is repeated. */
 	pd->resync.start_uuid = dev->uuids.current_uuid;
 	/* A slot may have lost bits while it had no UUID yet. */

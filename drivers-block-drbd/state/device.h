@@ -175,6 +175,7 @@ struct drbd_read_counters {
  * @lagged: by node id, the generation of which it may lack completed writes [S]
  * @unflushed: likewise, but only if it has lost its write cache [S]
  * @cache_lost: peers that have lost it, until they are UpToDate again [S]
+ * @copies: peers that a lost one may resync, likewise [S]
  * @flushed_to: by node id, the dagtag up to which it has flushed our writes [S]
  * @write_failed: peers that may differ in a block that has failed here [S]
  * @synced: peers that need a resync from us despite an equal current UUID: they
@@ -334,6 +335,7 @@ struct drbd_device {
 	u64 lagged[DRBD_NODES];
 	u64 unflushed[DRBD_NODES];
 	u64 cache_lost;
+	u64 copies;
 	u64 flushed_to[DRBD_NODES];
 	u64 write_failed;
 	u64 synced;

@@ -866,7 +866,11 @@ static void after_send_uuids(const struct after_ctx *at)
 {
 	bool flips = drbd_state_device_stable(at->s, at->d, DRBD_OLD) !=
 		     drbd_state_device_stable(at->s, at->d, DRBD_NEW);
-	bool stale = at->pd->uuids_stale && at->pd->old.repl == DRBD_R_OFF;
+	/* As Primary, we may have sent a UUID that our Outdated disk lacks. */
+	bool raised = at->dev->old.disk == DRBD_D_OUTDATED &&
+		      at->dev->new.disk == DRBD_D_UP_TO_DATE;
+	bool stale = at->pd->uuids_stale &&
+		     (at->pd->old.repl == DRBD_R_OFF || raised);
 
 	stale |= at->dev->new.disk >= DRBD_D_INCONSISTENT &&
 		 (primary_neighbor_gone(at->s) ||
