@@ -1051,7 +1051,7 @@ static void drbd_note_lagging_peer(struct drbd_resource *res, int node)
 }
 
 /* Is the disk of @pd known to be of an older generation than we expose? */
-static bool drbd_disk_is_older(const struct drbd_peer_device *pd)
+static bool drbd_disk_is_older(struct drbd_peer_device *pd)
 {
 	const struct drbd_device *dev = pd->dev;
 

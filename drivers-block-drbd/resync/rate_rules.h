@@ -18,7 +18,7 @@ struct drbd_resync_input {
 	u32 answered;	/* sectors of the requests that were answered */
 	u32 in_flight;	/* sectors of the outstanding requests */
 	u64 elapsed;	/* nanoseconds since the last tick */
-	u64 max_in_flight;	/* sectors; at most max-buffers */
+	u64 max_in_flight;	/* max-buffers in sectors */
 	u8 own_shift;	/* log2 of the local bytes per bit */
 	u8 peer_shift;	/* log2 of the peer's bytes per bit */
 };

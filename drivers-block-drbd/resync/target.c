@@ -809,13 +809,6 @@ static void drbd_resync_init_scan(struct drbd_peer_device *pd)
 		bdev_discard_granularity(drbd_data_bdev(pd->dev->backing));
 }
 
-/*
- * State changes and writes queue behind resync data. So whatever the configured
- * rate, request little more than the link has delivered in WINDOW_NS.
- */
-#define WINDOW_NS	(2ULL * NSEC_PER_SEC)
-#define WINDOW_MIN	(DRBD_RESYNC_MAX_SIZE >> SECTOR_SHIFT)
-
 /* Run the controller. Returns the number of bits to request in this tick. */
 u32 drbd_resync_controller_step(struct drbd_peer_device *pd)
 {
@@ -833,11 +826,7 @@ u32 drbd_resync_controller_step(struct drbd_peer_device *pd)
 	input.answered = r->answered;
 	input.in_flight = r->in_flight;
 	input.elapsed = now - r->tick;
-	r->window -= div_u64(r->window * min(input.elapsed, WINDOW_NS),
-			     WINDOW_NS);
-	r->window += r->answered;
-	input.max_in_flight = min((u64)pd->conn->conf.max_buffers * PAGE_SECTORS,
-				  r->window + WINDOW_MIN);
+	input.max_in_flight = (u64)pd->conn->conf.max_buffers * PAGE_SECTORS;
 	drbd_resync_tick_budget(&r->plan, &pd->conf, &input, &budget);
 	r->answered = 0;
 	r->tick = now;
@@ -981,8 +970,7 @@ static void drbd_resync_make_requests(struct drbd_peer_device *pd)
 	if (r->scan.discard_granularity &&
 	    drbd_thin_rate_exceeded(pd, r->tick - last_tick))
 		return;
-	if (r->scan.discard_granularity && (refused || !blocks) &&
-	    READ_ONCE(r->in_flight) < r->window + WINDOW_MIN)
+	if (r->scan.discard_granularity && (refused || !blocks))
 		blocks = 1;
 	if (blocks)
 		drbd_resync_request_blocks(pd, blocks, unsuccessful, due);
