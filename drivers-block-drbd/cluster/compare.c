@@ -258,12 +258,12 @@ void drbd_handshake_compare(struct drbd_peer_device *pd, bool attach,
 	drbd_handshake_handle_notices(pd, notices | r->notices);
 }
 
-/* Is @old a diskless Primary that only lacks quorum, and is @new ahead of it? */
+/* Does the diskless @old only lack quorum, and is @new ahead of it? */
 static bool drbd_has_replaced(const struct drbd_peer_device *new,
 			      const struct drbd_peer_device *old)
 {
-	return old->state.role == DRBD_ROLE_PRIMARY && !old->state.quorum &&
-	       old->state.disk == DRBD_D_DISKLESS && !old->state.susp_nod &&
+	return old->state.disk == DRBD_D_DISKLESS && !old->state.quorum &&
+	       !old->state.susp_nod &&
 	       new->state.disk == DRBD_D_UP_TO_DATE &&
 	       new->uuids_valid && old->uuids_valid &&
 	       !drbd_uuid_equal(new->uuids.current_uuid,
@@ -272,21 +272,26 @@ static bool drbd_has_replaced(const struct drbd_peer_device *new,
 }
 
 /*
- * A connect that joins such nodes outdates the newer disks. Ours could then be
- * resynced from an old one, and make their votes count for the old Primary.
+ * Joining such a Primary to newer disks outdates those. Ours could then be
+ * resynced from an old one, and make their votes count for that Primary.
  */
 static bool drbd_joins_replaced_primary(struct drbd_peer_device *pd)
 {
+	const struct drbd_state_vector *s = &pd->dev->res->st.s;
 	struct drbd_peer_device *other;
-	int n;
+	unsigned int c;
 
 	if (pd->dev->res->cluster.had_two_primaries)
 		return false;
-	for (n = 0; n < DRBD_NODES; n++) {
-		other = drbd_device_peer(pd->dev, n);
-		if (other && drbd_pd_repl(other) != DRBD_R_OFF &&
-		    (drbd_has_replaced(pd, other) ||
-		     drbd_has_replaced(other, pd)))
+	for (c = 0; c < s->nconn; c++) {
+		other = drbd_device_peer(pd->dev, s->conn[c].node_id);
+		if (!other || drbd_pd_repl(other) == DRBD_R_OFF)
+			continue;
+		if (s->conn[c].old.peer_role == DRBD_ROLE_PRIMARY &&
+		    drbd_has_replaced(pd, other))
+			return true;
+		if (pd->state.role == DRBD_ROLE_PRIMARY &&
+		    drbd_has_replaced(other, pd))
 			return true;
 	}
 	return false;
