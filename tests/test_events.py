@@ -91,7 +91,8 @@ def test_event_order(cluster):
                 if found := re.search(r" replication:(\w+)", line):
                     states.append(found[1])
                     assert connected or found[1] == "Off", f"{node.name}: before connection:Connected: {line}"
-                    if found[1] == "SyncTarget":
+                    # drbdsetup leaves out statistics that have not changed, as at the end of a pause.
+                    if found[1] == "SyncTarget" and states[-2:-1] != ["PausedSyncT"]:
                         assert " out-of-sync:" in line, f"{node.name}: {line}"
                         targets.append(int(re.search(r" out-of-sync:(\d+)", line)[1]))
             assert states == re.findall(rf"drbd0 {peer}: (?!Failed).*repl\( \w+ -> (\w+) \)", log), node.name

@@ -180,7 +180,8 @@ def test_verify_of_an_outdated_disk(cluster):
     resource.primary(lab[0])
     lab[0].sh(f"dd if=/dev/urandom of={resource.device} bs={BLOCK} count=1 oflag=direct")
     verify(resource, lab[0], lab[1])
-    assert out_of_sync(resource, lab[0], lab[1]) == 1
+    # The bit does not last: the Outdated disk asks for a resync within a second.
+    lab[0].wait_until("dmesg | grep -q 'Online verify found 1 4k blocks out of sync'")
     finish(lab, resource)
 
 
