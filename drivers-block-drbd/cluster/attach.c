@@ -792,8 +792,8 @@ static bool drbd_peer_is_outvoted(struct drbd_connection *conn,
 }
 
 /*
- * Such a peer does not count our vote. But it would once it saw the old UUID of
- * our disk, and a replaced Primary would resume. A handshake prevents that.
+ * A stale peer without quorum would count our vote once it saw the old UUID of
+ * our disk, and resume I/O if Primary. Reconnect, as a handshake refuses it.
  */
 static void drbd_attach_drop_outvoted(struct drbd_device *dev)
 {

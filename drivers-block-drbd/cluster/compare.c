@@ -272,8 +272,8 @@ static bool drbd_has_replaced(const struct drbd_peer_device *new,
 }
 
 /*
- * Joining such a Primary to newer disks outdates those. Ours could then be
- * resynced from an old one, and make their votes count for that Primary.
+ * Would connecting to @pd link a stale diskless Primary to newer disks? That
+ * outdates them, and a resync from a stale disk could then give it quorum.
  */
 static bool drbd_joins_replaced_primary(struct drbd_peer_device *pd)
 {

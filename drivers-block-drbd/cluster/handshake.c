@@ -660,7 +660,7 @@ static bool drbd_peer_lost_cache(struct drbd_peer_device *pd)
 }
 
 /*
- * A diskless Primary must not use a disk that may lack its completed writes.
+ * A Primary without a good disk must not use one that lacks completed writes.
  * Wait until another disk has outdated that one, or for the demotion.
  */
 static noinline_for_stack bool drbd_peer_lagged(struct drbd_peer_device *pd)

@@ -236,7 +236,7 @@ u64 drbd_diskless_rotate_uuid(struct drbd_uuids *ids, struct drbd_uuid_env *env,
 		if (env->peer[n].disk == DRBD_D_NEGOTIATING &&
 		    env->disk >= DRBD_D_INCONSISTENT)
 			continue;
-		/* Our attaching disk must go by the real UUID of a bad one. */
+		/* The attach compares with this peer's actual current UUID. */
 		if (env->disk == DRBD_D_NEGOTIATING &&
 		    env->peer[n].disk == DRBD_D_INCONSISTENT)
 			continue;

@@ -175,7 +175,7 @@ struct drbd_read_counters {
  * @lagged: by node id, the generation of which it may lack completed writes [S]
  * @unflushed: likewise, but only if it has lost its write cache [S]
  * @cache_lost: peers that have lost it, until they are UpToDate again [S]
- * @copies: peers that a lost one may resync, likewise [S]
+ * @copies: peers that a lost peer may resync, until they are UpToDate [S]
  * @flushed_to: by node id, the dagtag up to which it has flushed our writes [S]
  * @write_failed: peers that may differ in a block that has failed here [S]
  * @synced: peers that need a resync from us despite an equal current UUID: they
