@@ -297,6 +297,44 @@ static bool drbd_joins_replaced_primary(struct drbd_peer_device *pd)
 	return false;
 }
 
+/* Is our sync source @pd known to have all completed writes of its Primary? */
+static bool drbd_source_is_mirror(struct drbd_peer_device *pd)
+{
+	const struct drbd_state_dev *sd = drbd_req_state(pd->dev);
+	enum drbd_repl repl = drbd_pd_repl(pd);
+
+	if ((repl != DRBD_R_WF_BITMAP_T && !drbd_repl_is_target(repl)) ||
+	    drbd_pd_state(pd)->old.disk != DRBD_D_UP_TO_DATE)
+		return false;
+	if (pd->conn->conf.wire_protocol != DRBD_PROTOCOL_C)
+		return pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY;
+	return sd->old.crashed_primary || sd->md_flags & DRBD_MDF_SYNC_MIRROR;
+}
+
+/* Would @pd, which may lag, become a second source beside such a mirror? */
+static bool drbd_rivals_mirror(struct drbd_peer_device *pd)
+{
+	bool async = pd->conn->conf.wire_protocol != DRBD_PROTOCOL_C;
+	const struct drbd_state_vector *s = &pd->dev->res->st.s;
+	struct drbd_peer_device *other;
+	unsigned int c;
+
+	if (!drbd_strategy_is_target(pd->hs.d.strategy) ||
+	    pd->state.role == DRBD_ROLE_PRIMARY ||
+	    !(pd->uuids.flags & DRBD_UUID_FLAG_STABLE) ||
+	    pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY)
+		return false;
+	for (c = 0; c < s->nconn; c++) {
+		other = drbd_device_peer(pd->dev, s->conn[c].node_id);
+		if (other && (async || s->conn[c].async) &&
+		    drbd_source_is_mirror(other) &&
+		    drbd_uuid_equal(other->uuids.current_uuid,
+				    pd->uuids.current_uuid))
+			return true;
+	}
+	return false;
+}
+
 /*
  * While its @disk attaches or detaches, a Secondary compares no UUIDs. If it
  * connected to an older disk then, it would expose that one's UUID and give it
@@ -305,17 +343,26 @@ static bool drbd_joins_replaced_primary(struct drbd_peer_device *pd)
 bool drbd_compare_waits(struct drbd_peer_device *pd, enum drbd_disk disk)
 {
 	struct drbd_device *dev = pd->dev;
+	const char *event;
 
 	guard(spinlock_irq)(&dev->res->st.lock);
 	if (dev->res->st.s.old.role == DRBD_ROLE_PRIMARY)
 		return false;
-	if (disk >= DRBD_D_NEGOTIATING)
-		return drbd_joins_replaced_primary(pd);
-	return disk > DRBD_D_DISKLESS &&
-	       !drbd_conn_is_84(pd->conn) && pd->uuids_valid &&
-	       pd->state.disk == DRBD_D_UP_TO_DATE &&
-	       !drbd_uuid_unset(dev->uuids.exposed) &&
-	       !drbd_peer_has_uuid(&pd->uuids, dev->uuids.exposed);
+	if (disk >= DRBD_D_NEGOTIATING && drbd_joins_replaced_primary(pd))
+		event = "demotion of a replaced Primary";
+	else if (disk >= DRBD_D_NEGOTIATING && drbd_rivals_mirror(pd))
+		event = "running resync to end";
+	else if (disk > DRBD_D_DISKLESS && disk < DRBD_D_NEGOTIATING &&
+		 !drbd_conn_is_84(pd->conn) && pd->uuids_valid &&
+		 pd->state.disk == DRBD_D_UP_TO_DATE &&
+		 !drbd_uuid_unset(dev->uuids.exposed) &&
+		 !drbd_peer_has_uuid(&pd->uuids, dev->uuids.exposed))
+		event = "attach or detach to end";
+	else
+		return false;
+	if (!drbd_handshake_log_suppressed(pd->conn))
+		drbd_info(pd, "connect waits for the %s\n", event);
+	return true;
 }
 
 /* Dry run of drbd_handshake_compare() for a Negotiating local disk */

@@ -205,6 +205,7 @@ static int drbd_rx_state(struct drbd_connection *conn,
 	struct drbd_wire_error err;
 	struct drbd_wire_state state;
 	struct drbd_change chg;
+	unsigned long volume;
 	int c;
 
 	if (drbd_wire_state_decode(p->body.state, conn->link.version, &state,
@@ -232,8 +233,11 @@ static int drbd_rx_state(struct drbd_connection *conn,
 	drbd_change_begin(&chg, &conn->res->st, DRBD_CHG_HARD);
 	chg.cause = "peer-state";
 	c = drbd_states_conn(&conn->res->st, conn->node_id);
-	if (c >= 0 && conn->res->st.s.conn[c].old.cstate == DRBD_C_CONNECTED)
+	if (c >= 0 && conn->res->st.s.conn[c].old.cstate == DRBD_C_CONNECTED) {
 		conn->res->st.s.conn[c].new.peer_role = DRBD_ROLE_SECONDARY;
+		xa_for_each(&conn->peer_devices, volume, pd)
+			pd->state.role = DRBD_ROLE_SECONDARY;
+	}
 	drbd_change_end(&chg);
 	return 0;
 }

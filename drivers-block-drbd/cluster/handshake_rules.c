@@ -310,7 +310,7 @@ static bool resolve_split_brain(const struct drbd_handshake *h,
 /*
  * A crashed Primary may need a resync of its own. And a peer that follows a
  * Primary, while we do not, may have got this generation from it together with
- * writes that we lack.
+ * writes that we lack. So may one that a mirror has resynced.
  */
 static bool missed_finish_hides_flags(const struct drbd_handshake *h)
 {
@@ -319,10 +319,12 @@ static bool missed_finish_hides_flags(const struct drbd_handshake *h)
 	if ((own | theirs) & DRBD_UUID_FLAG_CRASHED_PRIMARY &&
 	    h->disk != DRBD_D_UP_TO_DATE)
 		return true;
-	return theirs & DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM &&
-	       own & ~theirs & DRBD_UUID_FLAG_STABLE &&
-	       h->role == DRBD_ROLE_SECONDARY &&
-	       h->peer_disk == DRBD_D_UP_TO_DATE;
+	if (h->role != DRBD_ROLE_SECONDARY || !(own & DRBD_UUID_FLAG_STABLE) ||
+	    h->peer_disk != DRBD_D_UP_TO_DATE)
+		return false;
+	return theirs & ~own & DRBD_UUID_FLAG_CRASHED_PRIMARY ||
+	       (theirs & DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM &&
+		!(theirs & DRBD_UUID_FLAG_STABLE));
 }
 
 /*

@@ -1026,11 +1026,15 @@ bool drbd_must_meet_disk_first(struct drbd_peer_device *pd)
 /*
  * Has the peer stayed up while this Secondary restarted? With protocol C, it
  * then has all completed writes of this generation, and must stay UpToDate.
- * DRBD_UUID_FLAG_CRASHED_PRIMARY makes such a peer the source.
+ * DRBD_UUID_FLAG_CRASHED_PRIMARY makes such a peer the source. But both may be
+ * at a remote site, where only this disk has been resynced from a mirror.
  */
 static bool drbd_peer_outlived_us(struct drbd_peer_device *pd,
 				  const struct drbd_uuid_env *env)
 {
+	if (drbd_req_state(pd->dev)->md_flags & DRBD_MDF_SYNC_MIRROR &&
+	    pd->dev->uncompared & drbd_node_mask(pd->conn->node_id))
+		return false;
 	return pd->conn->conf.wire_protocol == DRBD_PROTOCOL_C &&
 	       env->role == DRBD_ROLE_SECONDARY &&
 	       pd->state.disk == DRBD_D_UP_TO_DATE &&

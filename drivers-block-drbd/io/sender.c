@@ -1101,10 +1101,11 @@ bool drbd_peer_data_is_new(struct drbd_peer_device *pd, enum drbd_disk last)
 
 	if (last <= DRBD_D_NEGOTIATING)
 		return true;
+	if (last > DRBD_D_OUTDATED || pd->state.disk <= DRBD_D_OUTDATED)
+		return false;
 	guard(spinlock_irq)(&st->lock);
 	d = drbd_states_dev(st, dev->volume);
-	return last <= DRBD_D_OUTDATED && pd->state.disk > DRBD_D_OUTDATED &&
-	       (dev->copies | dev->cache_lost) & peer && d >= 0 &&
+	return (dev->copies | dev->cache_lost) & peer && d >= 0 &&
 	       !drbd_state_has_good_data(&st->s, d, DRBD_OLD);
 }
 

@@ -514,6 +514,25 @@ bool drbd_owes_crash_resync(struct drbd_peer_device *pd, bool connecting)
 }
 
 /*
+ * A disk that we resync to our generation may meet an absent asynchronous peer
+ * before we do. It inherits CRASHED_PRIMARY, and outranks that peer in turn.
+ */
+static bool drbd_mirror_delegates(struct drbd_peer_device *pd)
+{
+	const struct drbd_state_vector *s = &pd->dev->res->st.s;
+	unsigned int c;
+
+	if (pd->conn->link.version < 121 ||
+	    !pd->dev->uuids.slots[pd->conn->node_id].uuid)
+		return false;
+	for (c = 0; c < s->nconn; c++) {
+		if (s->conn[c].async && s->conn[c].old.cstate < DRBD_C_CONNECTED)
+			return true;
+	}
+	return false;
+}
+
+/*
  * We have all completed writes of a lost Primary; the peer may not. That still
  * holds if the Primary is back, but has no data until our disk is attached.
  */
@@ -528,7 +547,8 @@ bool drbd_mirror_outranks(struct drbd_peer_device *pd)
 		       pd->state.role != DRBD_ROLE_PRIMARY;
 
 	return md & DRBD_MDF_SYNC_MIRROR && md & DRBD_MDF_WAS_UP_TO_DATE &&
-	       drbd_crash_outranks_disks(pd->conn) &&
+	       (drbd_crash_outranks_disks(pd->conn) ||
+		drbd_mirror_delegates(pd)) &&
 	       (awaited || drbd_device_is_stable(dev)) &&
 	       drbd_oos_from_writes(dev, pd->conn->node_id);
 }

@@ -754,6 +754,10 @@ static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 					dev->uuids.current_uuid)))
 		st->s.dev[drbd_states_dev(st, dev->volume)].md_flags &=
 			~DRBD_MDF_SYNC_MIRROR;
+	/* An asynchronous source with this flag has all completed writes. */
+	if (crashed && pd->conn->conf.wire_protocol != DRBD_PROTOCOL_C)
+		st->s.dev[drbd_states_dev(st, dev->volume)].md_flags |=
+			DRBD_MDF_SYNC_MIRROR;
 	drbd_resync_propose_start(pd, target, admitted);
 	if (source_84) {
 		/* An 8.4 target does not report its new disk state. */
