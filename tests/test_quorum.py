@@ -197,6 +197,38 @@ def test_detached_voter(cluster):
     finish(lab, resource)
 
 
+def test_restarted_voter(cluster):
+    """A sync target votes for a write that only the Primary stores. After a restart, it gives no quorum to a disk that lacks it."""
+    lab, resource, _ = quorate_cluster(cluster, options={"on-no-quorum": "io-error"})
+    primary, voter, stale = lab
+    isolate(lab, resource, stale)
+    resource.primary(primary)
+    voter.sh(f"drbdadm detach {resource.name}")
+    primary.sh(f"drbdadm pause-sync {resource.name}:{voter.name}")
+    data = Fio(resource.device, MIB)
+    data.write(primary)
+    voter.sh(f"drbdadm attach {resource.name}")
+    wait_view(resource, voter, lambda seen: seen[2][primary.name][2] == ["PausedSyncT"], "is no sync target")
+    lab.cut(primary.number, voter.number)
+    primary.sh(f"drbdsetup disconnect {resource.name} {voter.number} --force")
+    voter.sh(f"drbdsetup disconnect {resource.name} {primary.number} --force; drbdadm down {resource.name}")
+    lab.heal(voter.number, stale.number)
+    voter.sh(f"drbdadm up {resource.name}")
+    stale.sh(f"drbdadm connect {resource.name}:{voter.name}")
+    voter.wait_until(f"dmesg | grep -q 'not making up a quorum' || drbdsetup status {resource.name} --verbose | grep -q quorum:yes")
+    assert stale.run(f"drbdadm primary {resource.name}").rc
+    for peer in voter, stale:
+        lab.heal(primary.number, peer.number)
+    primary.sh(f"drbdadm resume-sync {resource.name}:{voter.name}; drbdadm connect {resource.name}")
+    stale.sh(f"drbdadm connect {resource.name}:{primary.name}")
+    all_up_to_date(resource, lab)
+    resource.secondary(primary)
+    resource.primary(stale)
+    data.verify(stale)
+    resource.secondary(stale)
+    finish(lab, resource)
+
+
 def test_diskless_follows_its_peer(cluster):
     """A diskless Primary with a single peer loses and regains quorum together with that peer."""
     lab, resource, _ = quorate_cluster(cluster, 3, [2], {"on-no-quorum": "io-error"})

@@ -10,6 +10,7 @@
  * the peers.
  */
 
+#include <linux/bitfield.h>
 #include <linux/blkdev.h>
 #include <linux/log2.h>
 #include <linux/sched/signal.h>
@@ -396,6 +397,9 @@ static void drbd_attach_load_uuids(struct drbd_device *dev)
 		};
 		if (sb->peers[i].bitmap_index >= 0)
 			ids->slots[i].flags |= DRBD_MDF_HAVE_BITMAP;
+		ids->slots[i].stale_tag =
+			FIELD_GET(DRBD_MDF_PEER_STALE_TAG, sb->peers[i].flags);
+		ids->slots[i].flags &= ~DRBD_MDF_PEER_STALE_TAG;
 	}
 	memcpy(ids->history, sb->history, sizeof(ids->history));
 	drbd_uuid_set_primary(ids, dev->res->st.s.old.role);

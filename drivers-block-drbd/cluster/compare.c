@@ -144,6 +144,7 @@ static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 	drbd_add_last_peer_uuids(dev, &env);
 	h->peer_left_behind = drbd_uuid_left_behind(&env, conn->node_id,
 						    pd->uuids.current_uuid);
+	h->peer_left_behind |= drbd_peer_tagged_stale(pd);
 	h->left_behind = drbd_uuid_left_behind(&env, dev->res->node_id, h->c.self);
 	drbd_collect_revert_limits(pd, h);
 }

@@ -266,6 +266,23 @@ static bool drbd_diskless_primary_lost(const struct drbd_resource *res,
 	return lost && s->old.role != DRBD_ROLE_PRIMARY;
 }
 
+/*
+ * May the sync target of a third node have finished before our promotion? Its
+ * vote can overtake the P_STATE that says so, and only a Primary is waited for.
+ * It could then take over with the disks that we have outdated since.
+ */
+static bool drbd_target_may_have_finished(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+
+	return dev->res->st.s.old.role == DRBD_ROLE_PRIMARY &&
+	       pd->state.peer == DRBD_ROLE_SECONDARY &&
+	       pd->state.conn != DRBD_R_SYNC_TARGET &&
+	       pd->uuids.flags & DRBD_UUID_FLAG_SYNC_TARGET &&
+	       drbd_pd_state(pd)->new.disk == DRBD_D_INCONSISTENT &&
+	       !(dev->outlived & drbd_node_mask(pd->conn->node_id));
+}
+
 static void drbd_state_compute_quorum(struct drbd_states *st, unsigned int d,
 				      unsigned int flags,
 				      struct drbd_quorum_result *result)
@@ -322,6 +339,7 @@ static void drbd_state_compute_quorum(struct drbd_states *st, unsigned int d,
 		node->doubted = pd && !node->left_behind &&
 				(doubt_all ||
 				 dev->doubted & drbd_node_mask(id));
+		node->doubted |= pd && drbd_target_may_have_finished(pd);
 		node->quorate = pd && pd->quorate;
 		node->joining = pd && pd->state.conn < DRBD_R_ESTABLISHED;
 		node->forced_out = sp->new.forced_out;

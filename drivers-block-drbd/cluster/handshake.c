@@ -1005,7 +1005,7 @@ static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 		drbd_handshake_compare(pd, false, &r);
 	else if (drbd_handshake_is_dry_run(conn))
 		r.outcome = DRBD_OUTCOME_DISCONNECT;
-	else if (drbd_exposed_resume(pd))
+	else if (drbd_exposed_resume(pd) || drbd_exposed_yield(pd))
 		r.outcome = DRBD_OUTCOME_RETRY;
 	else if (!drbd_conn_is_84(conn) &&
 		 drbd_diskless_must_compare(READ_ONCE(conn->res->st.s.old.role),

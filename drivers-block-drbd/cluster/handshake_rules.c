@@ -642,14 +642,16 @@ static bool may_close_ring(const struct drbd_handshake *h,
 {
 	enum drbd_repl repl =
 		drbd_strategy_repl(strategy, h->role, h->peer_role);
+	bool equal = drbd_uuid_equal(h->c.self, h->c.view->current_uuid);
 
-	if (h->dry_run || min(h->disk, h->peer_disk) < DRBD_D_OUTDATED ||
-	    !drbd_uuid_equal(h->c.self, h->c.view->current_uuid))
+	if (h->dry_run || min(h->disk, h->peer_disk) < DRBD_D_OUTDATED)
 		return false;
 	if (h->attach)
-		return h->is_source && repl == DRBD_R_WF_BITMAP_T &&
+		return equal && h->is_source && repl == DRBD_R_WF_BITMAP_T &&
 		       h->peer_role != DRBD_ROLE_PRIMARY;
-	return h->c.connecting && h->is_target && repl == DRBD_R_WF_BITMAP_S;
+	/* Our source may also go back to the generation of a peer. */
+	return h->c.connecting && h->is_target && repl == DRBD_R_WF_BITMAP_S &&
+	       (equal || !h->c.ids->slots[h->c.peer].uuid);
 }
 
 /*
@@ -675,6 +677,30 @@ static bool third_disk_on_both_sides(const struct drbd_uuid_compare_input *c)
 		if (n != c->ids->self && n != c->peer &&
 		    c->ids->slots[n].flags & DRBD_MDF_HAVE_BITMAP &&
 		    !c->ids->slots[n].uuid && !c->view->bitmap[n])
+			return true;
+	}
+	return false;
+}
+
+/*
+ * Does one node count a third disk to its generation, which the other has left
+ * behind in a generation that the first does not know? That disk has followed
+ * the other node then. Both nodes come to the same result.
+ */
+static bool third_disk_changed_sides(const struct drbd_uuid_compare_input *c)
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		u64 ours = c->ids->slots[n].uuid, theirs = c->view->bitmap[n];
+
+		if (n == c->ids->self || n == c->peer ||
+		    !(c->ids->slots[n].flags & DRBD_MDF_HAVE_BITMAP))
+			continue;
+		if (!ours && drbd_uuid_is_valid(theirs) &&
+		    !drbd_uuid_known(c->ids, theirs))
+			return true;
+		if (!theirs && ours && !drbd_peer_has_uuid(c->view, ours))
 			return true;
 	}
 	return false;
@@ -756,7 +782,11 @@ static bool inconsistent_disk_yields(const struct drbd_handshake *h)
 
 	if (ids->invalidated)
 		return true;
-	if (h->disk != DRBD_D_INCONSISTENT || h->is_target || h->has_data)
+	if (h->disk != DRBD_D_INCONSISTENT || h->is_target)
+		return false;
+	/* A resync from a peer would not end without the link to its Primary. */
+	if (h->has_data && (h->role == DRBD_ROLE_PRIMARY ||
+			    h->peer_role != DRBD_ROLE_PRIMARY))
 		return false;
 	if (!h->sb.quorum || h->peer_included)
 		return true;
@@ -777,6 +807,15 @@ static bool peer_was_to_follow(const struct drbd_handshake *h)
 	return !slot->uuid ||
 	       (slot->fallback && inconsistent_disk_yields(h) &&
 		drbd_uuid_equal(slot->uuid, h->c.ids->current_uuid));
+}
+
+/* The other side of that. Only the peer knows if its slot has a fallback. */
+static bool we_were_to_follow(const struct drbd_handshake *h, bool guarded)
+{
+	u64 uuid = h->c.view->bitmap[h->c.ids->self];
+
+	return !uuid || (guarded && h->peer_disk == DRBD_D_INCONSISTENT &&
+			 drbd_uuid_equal(uuid, h->c.view->current_uuid));
 }
 
 static bool peer_data_in_use(const struct drbd_handshake *h)
@@ -889,8 +928,11 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 	bool peer_quorate = pinned && peer_disk_quorate(h);
 	bool guarded = h->sb.quorum || h->stonith;
 	/* The test for our own generation below, from the peer's side */
-	bool peer_may_revert = !peer_quorate && !c->view->bitmap[c->ids->self];
+	bool peer_may_revert = !peer_quorate && we_were_to_follow(h, guarded);
 	bool contested = guarded && third_disk_on_both_sides(c);
+	/* With quorum, generation_may_be_used() decides without that disk. */
+	bool deserted = h->stonith && !h->sb.quorum && c->connecting &&
+			!h->revert_overdue && third_disk_changed_sides(c);
 	/* Even without a guard, wait a moment for that disk after a crash. */
 	bool suspect = c->connecting && !h->defer_overdue &&
 		       (c->flags | c->view->flags) &
@@ -924,7 +966,7 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 		else
 			return;
 	} else if ((wait && (split || (took_over && !peer_quorate))) ||
-		   (split && suspect) ||
+		   (split && (suspect || deserted)) ||
 		   (source && h->defer_resync && !h->attach)) {
 		r->notices |= DRBD_HS_MAYBE_UNUSED;
 	} else {

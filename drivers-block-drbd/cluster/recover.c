@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* Ways back to UpToDate that no handshake provides */
 
+#include <linux/bitfield.h>
 #include <linux/jiffies.h>
 
 #include "../io/io.h"
@@ -9,6 +10,7 @@
 #include "../net/net.h"
 #include "../resync/exchange_rules.h"
 #include "../resync/resync.h"
+#include "../state/flag_rules.h"
 #include "../state/log.h"
 #include "../state/vector_rules.h"
 #include "cluster.h"
@@ -152,6 +154,77 @@ static void drbd_update_included(struct drbd_device *dev)
 }
 
 /*
+ * The metadata has no room for another UUID per peer. A collision only keeps
+ * would_vote_for_stale_peer() waiting for a third disk.
+ */
+static u16 drbd_uuid_tag(u64 uuid)
+{
+	return (uuid >> 1 & FIELD_MAX(DRBD_MDF_PEER_STALE_TAG)) ?: 1;
+}
+
+/* Put the nodes that the UpToDate @pd has left behind into @tags, by node id. */
+static void drbd_collect_stale_tags(struct drbd_peer_device *pd, u16 *tags)
+{
+	const struct drbd_peer_uuids *view = &pd->uuids;
+	int n;
+
+	if (!drbd_uuid_is_behind(&pd->dev->uuids, view->current_uuid))
+		return;
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (drbd_uuid_is_valid(view->bitmap[n]) &&
+		    !drbd_uuid_equal(view->bitmap[n], view->current_uuid))
+			tags[n] = drbd_uuid_tag(view->bitmap[n]);
+	}
+}
+
+/*
+ * A disk that is not UpToDate still votes for the writes of a newer generation.
+ * Store which nodes that has left behind. After a restart, this node could
+ * otherwise make up a quorum with one of them, which lacks those writes too.
+ * A tag is dropped once its node has our vote anyway, as after primary --force.
+ */
+static void drbd_update_stale_tags(struct drbd_device *dev)
+{
+	enum drbd_disk disk = drbd_req_disk(dev);
+	bool keep = disk < DRBD_D_UP_TO_DATE && dev->res->st.s.quorum_on;
+	u16 tags[DRBD_NODES] = {};
+	u64 accepted = 0;
+	int n;
+
+	if (disk < DRBD_D_INCONSISTENT)
+		return;
+	for (n = 0; keep && n < DRBD_NODES; n++) {
+		struct drbd_peer_device *pd = drbd_device_peer(dev, n);
+
+		if (!pd || !pd->uuids_valid || drbd_pd_repl(pd) == DRBD_R_OFF ||
+		    pd->state.disk != DRBD_D_UP_TO_DATE)
+			continue;
+		accepted |= drbd_node_mask(n);
+		drbd_collect_stale_tags(pd, tags);
+	}
+	for (n = 0; n < DRBD_NODES; n++) {
+		struct drbd_uuid_slot *slot = &dev->uuids.slots[n];
+
+		if (!(slot->flags & DRBD_MDF_HAVE_BITMAP))
+			tags[n] = 0;
+		else if (keep && !tags[n] && !(accepted & drbd_node_mask(n)))
+			continue;
+		if (tags[n] == slot->stale_tag)
+			continue;
+		slot->stale_tag = tags[n];
+		dev->md_dirty = true;
+		queue_work(drbd_wait_wq, &dev->confirm_work);
+	}
+}
+
+/* Does the metadata say that a third node has left @pd behind? */
+bool drbd_peer_tagged_stale(struct drbd_peer_device *pd)
+{
+	return pd->dev->uuids.slots[pd->conn->node_id].stale_tag ==
+	       drbd_uuid_tag(pd->uuids.current_uuid);
+}
+
+/*
  * The peer @node connects to @primary. If that one is diskless,
  * follow_diskless_primary() makes an Outdated disk of its generation UpToDate,
  * and writes can complete there before we learn of it.
@@ -278,6 +351,28 @@ bool drbd_exposed_resume(struct drbd_peer_device *pd)
 		drbd_uuid_set_exposed(&dev->uuids, pd->uuids.current_uuid,
 				      DRBD_ROLE_PRIMARY);
 		dev->exposed.unused = dev->uuids.exposed;
+	}
+	drbd_uuids_reevaluate_state(pd, true);
+	return true;
+}
+
+/*
+ * A Consistent disk is not compared with the exposed UUID, but connecting to a
+ * diskless Secondary with an unknown one outdates it. So give up an unused UUID
+ * first. Returns true if we did, so that the handshake has to be repeated.
+ */
+noinline_for_stack bool drbd_exposed_yield(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_uuid_env env;
+
+	scoped_guard(spinlock_irq, &dev->res->st.lock) {
+		drbd_volume_uuid_env(dev, &env);
+		if (env.role == DRBD_ROLE_PRIMARY ||
+		    env.disk != DRBD_D_DISKLESS || !pd->uuids_valid ||
+		    pd->state.disk != DRBD_D_CONSISTENT ||
+		    !drbd_exposed_revert(pd, &env))
+			return false;
 	}
 	drbd_uuids_reevaluate_state(pd, true);
 	return true;
@@ -423,6 +518,7 @@ void drbd_resync_request_schedule(struct drbd_device *dev)
 		return;
 	drbd_update_rivals(dev, d);
 	drbd_update_included(dev);
+	drbd_update_stale_tags(dev);
 	if (st->s.dev[d].old.disk != DRBD_D_INCONSISTENT)
 		dev->unfinished = 0;
 	if (st->s.dev[d].old.disk == DRBD_D_UP_TO_DATE) {

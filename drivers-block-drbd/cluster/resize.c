@@ -475,6 +475,10 @@ static void drbd_sizes_decide(struct drbd_peer_device *pd,
 	    (x->offer.has_data || x->offer.diskless))
 		x->here.smallest_attached =
 			max(x->here.smallest_attached, x->offer.c_size);
+	/* A diskless peer may be the only one that has applied that resize. */
+	if (x->here.handshake && pd->dev->resize_in_doubt && !x->offer.d_size &&
+	    x->offer.c_size > x->here.current_size)
+		x->offer.d_size = x->offer.c_size;
 	if (x->offer.diskless && sp && sp->bitmap)
 		x->here.complete = false;
 	if (sp && sp->old.repl == DRBD_R_ESTABLISHED &&

@@ -1349,8 +1349,8 @@ static int drbd_fence_sync_targets(struct drbd_connection *fenced,
 			    !drbd_peer_may_sync_from(conn, fenced, round))
 				continue;
 			if (!drbd_ping_peer(conn))
-				return -EINTR;
-			if (drbd_conn_cstate(conn) == DRBD_C_CONNECTED)
+				code = -EINTR;
+			if (code == -EINTR || drbd_conn_cstate(conn) == DRBD_C_CONNECTED)
 				continue;
 			rounds += !round;
 			other = drbd_run_fence_helper(conn);

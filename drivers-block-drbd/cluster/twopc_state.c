@@ -741,6 +741,9 @@ static void drbd_twopc_propose(struct drbd_resource *res,
 		if (conn && drbd_twopc_is_connect(msg))
 			drbd_connect_commit(conn);
 	}
+	/* Collisions that one initiator wins are no reason to back off more. */
+	if (drbd_twopc_is_empty(msg))
+		cl->attempt = 0;
 	st->s.new.members = apply->members;
 	cl->known_lost &= ~apply->members | apply->departed;
 	if (drbd_twopc_is_connect(msg))

@@ -33,7 +33,8 @@ static void drbd_note_late_failure(struct drbd_req *req, int node)
 {
 	int other;
 
-	if (req->master || !req->uuid)
+	/* A postponed write has only handed its bio on to a retry. */
+	if (req->master || req->r.state & DRBD_REQ_POSTPONED || !req->uuid)
 		return;
 	if (req->r.net[node] & DRBD_REQ_NET_OK)
 		req->lacking |= drbd_node_mask(node);

@@ -8,6 +8,7 @@
  * except by drbd_md_store_outdated().
  */
 
+#include <linux/bitfield.h>
 #include <linux/blkdev.h>
 #include <linux/percpu-refcount.h>
 
@@ -561,6 +562,8 @@ static void drbd_md_fill_superblock(struct drbd_device *dev)
 			.flags = slot->flags | kept,
 			.bitmap_index = slot->bitmap_index,
 		};
+		sb->peers[i].flags |=
+			FIELD_PREP(DRBD_MDF_PEER_STALE_TAG, slot->stale_tag);
 	}
 	memcpy(sb->history, dev->uuids.history, sizeof(sb->history));
 	drbd_sb_record_bitmap(sb);

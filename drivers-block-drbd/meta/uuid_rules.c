@@ -716,12 +716,16 @@ void drbd_uuid_track_day0(struct drbd_uuids *ids, int node)
 void drbd_uuid_forget_peer(struct drbd_uuids *ids, int node, u32 keep)
 {
 	struct drbd_uuid_slot *slot = &ids->slots[node];
+	int n;
 
 	/* A node that only gives up its disk still counts as a tiebreaker. */
 	if (slot->flags & DRBD_MDF_PEER_DEVICE_SEEN)
 		slot->flags |= DRBD_MDF_NODE_EXISTS;
 	slot->flags &= keep & ~DRBD_MDF_HAVE_BITMAP;
 	slot->bitmap_index = -1;
+	/* Nothing can wait for the newer data that the node may have had. */
+	for (n = 0; n < DRBD_NODES; n++)
+		ids->slots[n].stale_tag = 0;
 	/* The node may have resynced an absent one to our current UUID. */
 	ids->attached = ids->current_uuid;
 	/* Keep the UUID in the history: other nodes may have that data. */

@@ -153,6 +153,11 @@ static bool drbd_resync_compute_result(struct drbd_peer_device *pd,
 	/* The target's last P_STATE counts: it may have had other sources. */
 	if (!input->target && !drbd_repl_is_verify(input->repl))
 		input->peer_disk = pd->state.disk;
+	/* distrust_peer() no longer applies once we have the source's UUID. */
+	if (input->target && !input->primary &&
+	    input->peer_disk == DRBD_D_CONSISTENT &&
+	    pd->state.disk == DRBD_D_UP_TO_DATE)
+		input->peer_disk = DRBD_D_UP_TO_DATE;
 	drbd_resync_finish(input, result);
 	return !(result->flags & DRBD_FINISH_IGNORE);
 }
@@ -353,6 +358,8 @@ drbd_resync_reassess_peers(struct drbd_device *dev, int d, u64 outdated)
 		 */
 		if (sp->new.disk == DRBD_D_UP_TO_DATE)
 			continue;
+		/* This change may end a paused resync. */
+		env.peer[node].repl = sp->new.repl;
 		if (outdated & drbd_node_mask(node) &&
 		    sp->new.disk > DRBD_D_OUTDATED)
 			sp->new.disk = DRBD_D_OUTDATED;

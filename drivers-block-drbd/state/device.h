@@ -130,7 +130,7 @@ struct drbd_read_counters {
  * @failing_creator: drbd_uuid_failing_creator() for the last adopted UUID [S]
  * @uuid_sender: mask of the Primary that has sent the current UUID, which may
  *   be this node, or 0; see drbd_write_uuid() [S]
- * @confirm_work: stores the changes of drbd_new_uuid_used()
+ * @confirm_work: stores changes of @uuids that were made in atomic context
  * @sb: the rest of the superblock [S]
  * @md_dirty: the superblock needs writing [S]
  * @md_up_to_date: the superblock on disk may have DRBD_MDF_WAS_UP_TO_DATE;

@@ -54,6 +54,8 @@
 #define DRBD_MDF_PEER_DEVICE_SEEN	BIT(4)
 /* the node id is in use, so it counts for quorum even without a slot */
 #define DRBD_MDF_NODE_EXISTS		BIT(16)
+/* on disk only: holds &drbd_uuid_slot.stale_tag */
+#define DRBD_MDF_PEER_STALE_TAG		GENMASK(30, 17)
 /* the node has a bitmap slot; only in memory, derived on attach */
 #define DRBD_MDF_HAVE_BITMAP		BIT(31)
 /*

@@ -237,6 +237,11 @@ struct drbd_uuid_slot {
 	 */
 	u32 flags;
 	int bitmap_index;	/* its slot in the on-disk bitmap, -1 if none */
+	/*
+	 * drbd_uuid_tag() of the generation in which a third node has left it
+	 * behind, or 0; only kept while the local disk is not UpToDate
+	 */
+	u16 stale_tag;
 };
 
 /* The UUID set of a device */

@@ -16,6 +16,7 @@ import argparse
 import concurrent.futures
 import dataclasses
 import functools
+import math
 import pathlib
 import re
 import shutil
@@ -24,6 +25,8 @@ import sys
 
 HERE = pathlib.Path(__file__).resolve().parent
 TIMINGS = 10
+BATCH = 500
+CHANCE = 0.005
 
 
 class Unfit(Exception):
@@ -153,6 +156,20 @@ def verdict_of(mutant, program, seed):
     return f"seed {seed}, {len(failed)} of {TIMINGS} timings: {failed[0][1]}"
 
 
+def compare_rates(mutant, program):
+    """For a race that few timings hit: does the mutant fail so much more often than the driver that it cannot be chance?"""
+    with_fault = without = 0
+    for done in range(0, options.schedules, BATCH):
+        batch = (options.seed + done, *mutant.arguments, "--schedules", BATCH, "--list")
+        with_fault += len(failures(program, *batch))
+        without += len(failures(options.objects / "cluster", *batch))
+        total = with_fault + without
+        counts = f"{with_fault} of {done + BATCH} timings fail, {without} without it"
+        if sum(math.comb(total, k) for k in range(without + 1)) < CHANCE * 2 ** total:
+            return True, counts
+    return False, f"SURVIVES: {counts}; see {program}: {mutant.title}"
+
+
 def hunt(mutant, program):
     if mutant.seed and (verdict := verdict_of(mutant, program, mutant.seed)):
         return True, verdict
@@ -164,8 +181,10 @@ def hunt(mutant, program):
             mutant.seed = seed
             return True, verdict
         if not mutant.drawn:
-            return False, f"ITS SCHEDULE FAILS without it as well: {mutant.title}"
+            break
         seed += 1
+    if not mutant.drawn:
+        return compare_rates(mutant, program)
     return False, f"SURVIVES {count} schedules, see {program}: {mutant.title}"
 
 

@@ -284,10 +284,10 @@ static bool never_arrived(const struct io *w)
 	return false;
 }
 
-/* With protocol A, the last UpToDate disks of a diskless Primary may fail before they have stored a write. */
+/* With protocol A, the last UpToDate disks of a Primary without a good one may fail before they have stored a write. */
 static bool failed_before_stored(const struct io *w)
 {
-	if (PROTOCOL != DRBD_PROTOCOL_A || !no_disk(w->life->node, w->vol) || !w->expected || w->expected & ~w->failing)
+	if (PROTOCOL != DRBD_PROTOCOL_A || w->offered & ID(w->life->node) || !w->expected || w->expected & ~w->failing)
 		return false;
 	for_each_id(id, w->expected)
 		if (world.node[id]->view.vol[w->vol].disk > DRBD_D_FAILED || has(world.node[id], w))
@@ -313,7 +313,7 @@ static void find_excuses(bool power_failure)
 			continue;
 		}
 		if (failed_before_stored(w)) {
-			excuse(w, "the protocol is A, and the last disk of a diskless Primary failed before it stored it");
+			excuse(w, "the protocol is A, and the last good disk below the Primary failed before it stored it");
 			continue;
 		}
 		/* A resync from such a disk passes the loss on. */
@@ -351,6 +351,7 @@ static bool has_newest_alone(const struct node *n, int vol)
 }
 
 static u32 raised[ARRAY_SIZE(forked)];	/* nodes promoted from Consistent since the cluster was last whole */
+static u32 raised_without[ARRAY_SIZE(forked)];	/* those that such a promotion has left behind */
 
 static void observe_volume(struct node *n, int v)
 {
@@ -366,6 +367,7 @@ static void observe_volume(struct node *n, int v)
 	if (r->consistent && n->view.primary && !r->primary && view->disk == DRBD_D_UP_TO_DATE && !guarded()) {
 		forked[v] |= stale(n, v) || raised[v] & ~ID(n);
 		raised[v] |= ID(n);
+		raised_without[v] |= ~(n->view.connected | ID(n));
 	}
 	r->consistent = view->disk == DRBD_D_CONSISTENT;
 	r->primary = n->view.primary;
@@ -535,6 +537,7 @@ static void expire_excuses(void)
 			n->vol[v].behind = n->vol[v].catching_up = false;
 	}
 	memset(raised, 0, sizeof(raised));
+	memset(raised_without, 0, sizeof(raised_without));
 	memset(cut_off, 0, sizeof(cut_off));
 	new_generation_lost = false;
 	unsent_uuid = 0;
@@ -665,6 +668,7 @@ void judge_power_off(struct node *n)
 		io->end = moment();
 		new_generation_lost |= n->life->changes_at_ack[io->vol] != n->view.changes;
 	}
+	n->last_life = n->life;
 	n->life = NULL;
 	for_each_volume(v) {
 		n->vol[v].crashed_primary |= n->view.primary;
@@ -740,6 +744,8 @@ bool judge_give_up(struct node *n, int vol, const char *how)
 /* A new node remembers nothing, and so can make up a quorum with an old one. */
 void judge_replace(struct node *n)
 {
+	if (n->last_life && !n->life)
+		n->last_life->disk_lost = true;
 	for_each_volume(v) {
 		for_each_member(m)
 			if (m != n && !no_disk(m, v) && (m->vol[v].behind || !good(m, v)))
@@ -1022,12 +1028,17 @@ static void note_use(const struct io *io)
 	const struct node *n = io->life->node;
 
 	/* A reader that has opened the device read-only counts too, if the node has been Primary since its request. */
-	if (io->read_only && !(n->view.primary && io->tenure == io->life->tenure))
+	if (io->read_only && !(n->view.primary && io->tenure == io->life->tenure)) {
+		/* A read that was submitted just before the promotion may have been admitted after it. */
+		forked[io->vol] |= n->view.primary && !guarded() && stale(n, io->vol);
 		return;
+	}
 	forked[io->vol] |= used_in_minority[io->vol] && stale(n, io->vol);
+	forked[io->vol] |= !guarded() && raised_without[io->vol] & ID(n) && raised[io->vol] & ~(n->view.connected | ID(n));
 	forked[io->vol] |= !guarded() && cut_off[io->vol] & good_disks_of(n, io->vol) && other_primary_exists(n);
-	for_each_id(peer, world.res_opts.quorum && n->view.vol[io->vol].quorum ? n->view.connected : 0)
-		if (!no_disk(world.node[peer], io->vol) && !replicates_to(n, io->vol, peer))
+	for_each_id(id, world.res_opts.quorum && n->view.vol[io->vol].quorum ? n->view.connected | ID(n) : 0)
+		if (!no_disk(world.node[id], io->vol) &&
+		    (id == n->id ? n->view.vol[io->vol].disk != DRBD_D_UP_TO_DATE : !replicates_to(n, io->vol, id)))
 			used_in_minority[io->vol] |= !majority_of_disks(io->vol, good_disks_of(n, io->vol));
 	if (!guarded() && !diverged[io->vol] && stale(io->life->node, io->vol)) {
 		say(1, "judge: %s is on a node that has missed writes; a split brain may follow", io_text(io));
@@ -1241,7 +1252,7 @@ static void check_write(struct io *w)
 		else if (world.res_opts.quorum && !no_disk(world.node[peer], w->vol))
 			in_minority[w->vol] |= !majority_of_disks(w->vol, good_disks_of(n, w->vol));
 	for_each_id(id, w->expected)
-		if (world.node[id]->vol[w->vol].faulty)
+		if (world.node[id]->vol[w->vol].faulty || (world.node[id]->life && world.node[id]->view.vol[w->vol].disk <= DRBD_D_FAILED))
 			w->failing |= 1U << id;
 	if (world.res_opts.quorum && !no_disk(n, w->vol) && n->view.vol[w->vol].disk != DRBD_D_UP_TO_DATE)
 		in_minority[w->vol] |= !majority_of_disks(w->vol, good_disks_of(n, w->vol));
@@ -1371,11 +1382,11 @@ void judge_wait_for_backlog(void)
 		sim_sleep(SEC);
 }
 
-/* A write of a diskless Primary failed there, and two of the disks that it went to are not peers of each other. */
+/* A write did not succeed, its writer has no copy, and two of the disks that it went to are not peers of each other. */
 static bool never_compared(int vol, u64 sector)
 {
 	for_each_io(w) {
-		if (w->acked || w->kind == IO_READ || !covers(w, vol, sector) || w->offered & ID(w->life->node))
+		if (w->acked || w->kind == IO_READ || !covers(w, vol, sector) || (w->offered & ID(w->life->node) && !w->life->disk_lost))
 			continue;
 		for_each_id(id, w->offered)
 			if (w->offered & ~(world.node[id]->peers | 1U << id))

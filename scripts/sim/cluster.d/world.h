@@ -107,6 +107,7 @@ struct node {
 	char stuck_helper[32];		/* does not return */
 	u64 disk_lag, net_lag[DRBD_NODES][DRBD_STREAMS];	/* added to each delay */
 	struct life *life;		/* NULL while the power is off */
+	struct life *last_life;		/* the one that the last power failure has ended */
 	struct view view;
 	struct replica vol[VOLUMES];
 	bool broken;			/* an established connection has failed */
@@ -122,6 +123,7 @@ struct life {
 	char name[16];
 	int serial;
 	bool dead, gone;
+	bool disk_lost;			/* the node was replaced before its next start */
 	int undoing[2];			/* running calls of after-resync-target, and of unfence-peer */
 	bool helpers_crossed;		/* the opposite helper was called meanwhile */
 	bool busy;			/* in up, down and the like */
