@@ -165,7 +165,7 @@ bool drbd_uuid_passed_on(const struct drbd_uuids *ids,
 			 const struct drbd_uuid_peer *from);
 bool drbd_uuid_stale_for_source(const struct drbd_uuid_env *env, int node);
 u64 drbd_uuid_stale_peers(const struct drbd_uuids *ids,
-			  const struct drbd_uuid_env *env);
+			  const struct drbd_uuid_env *env, enum drbd_disk least);
 bool drbd_uuid_outdated_by(const struct drbd_uuids *ids,
 			   const struct drbd_uuid_env *env, u64 seen);
 bool drbd_uuid_outdated_at_connect(const struct drbd_uuids *ids,

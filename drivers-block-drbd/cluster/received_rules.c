@@ -441,13 +441,16 @@ static bool left_behind_by_primary(const struct drbd_uuids *ids,
 }
 
 /*
- * Mask of the peers that count as UpToDate, although our disk has left theirs
- * behind. That is so from the end of our resync from a node that they do not
- * reach, until they have compared their UUIDs with ours. A Primary that works
- * on such a disk diverges from us, so we must not adopt its new UUID.
+ * Mask of the peers that count as at least @least, although our disk has left
+ * theirs behind. That is so from the end of our resync from a node that they do
+ * not reach, until they have compared their UUIDs with ours. A Primary that
+ * works on such a disk diverges from us, so we must not adopt its new UUID.
+ *
+ * A Consistent disk may be UpToDate by the time its node acts on it: its
+ * P_STATE can be late, and WFBitMapS shows any good disk as Consistent.
  */
 u64 drbd_uuid_stale_peers(const struct drbd_uuids *ids,
-			  const struct drbd_uuid_env *env)
+			  const struct drbd_uuid_env *env, enum drbd_disk least)
 {
 	u64 nodes = 0;
 	int n;
@@ -455,8 +458,7 @@ u64 drbd_uuid_stale_peers(const struct drbd_uuids *ids,
 	for (n = 0; env->disk == DRBD_D_UP_TO_DATE && n < DRBD_NODES; n++) {
 		const struct drbd_uuid_peer *peer = &env->peer[n];
 
-		if (peer->disk == DRBD_D_UP_TO_DATE && peer->uuids &&
-		    ids->slots[n].uuid &&
+		if (peer->disk >= least && peer->uuids && ids->slots[n].uuid &&
 		    !drbd_peer_has_uuid(peer->uuids, ids->current_uuid))
 			nodes |= drbd_node_mask(n);
 	}
@@ -509,7 +511,8 @@ unsigned int drbd_uuid_received(const struct drbd_uuids *ids,
 		return DRBD_RECV_FORK;
 	if (!ctx->had_two_primaries &&
 	    view->flags & DRBD_UUID_FLAG_NEW_DATAGEN &&
-	    drbd_uuid_stale_peers(ids, env) & drbd_node_mask(from))
+	    drbd_uuid_stale_peers(ids, env, DRBD_D_CONSISTENT) &
+	    drbd_node_mask(from))
 		return DRBD_RECV_FORK;
 	if (ctx->had_two_primaries && left_behind_by_primary(ids, env, peer))
 		todo |= DRBD_RECV_OUTDATE;
@@ -650,7 +653,7 @@ static bool primary_uses_stale_disk(const struct drbd_uuids *ids,
 {
 	int n;
 
-	if (drbd_uuid_stale_peers(ids, env) & ~weak)
+	if (drbd_uuid_stale_peers(ids, env, DRBD_D_UP_TO_DATE) & ~weak)
 		return true;
 	if (!env->peer[from].sees_inconsistent || drbd_uuid_unset(last) ||
 	    !(env->stable_source & weak & ~drbd_node_mask(from)))

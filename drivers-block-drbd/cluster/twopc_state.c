@@ -310,9 +310,11 @@ twopc_promotes_stale_data(struct drbd_resource *res,
 		return false;
 	xa_for_each(&res->devices, volume, dev) {
 		drbd_volume_uuid_env(dev, &env);
-		stale = drbd_uuid_stale_peers(&dev->uuids, &env);
-		if (env.peer[msg->initiator].disk == DRBD_D_UP_TO_DATE)
-			stale &= drbd_node_mask(msg->initiator);
+		stale = drbd_uuid_stale_peers(&dev->uuids, &env, DRBD_D_CONSISTENT) &
+			drbd_node_mask(msg->initiator);
+		if (env.peer[msg->initiator].disk != DRBD_D_UP_TO_DATE)
+			stale |= drbd_uuid_stale_peers(&dev->uuids, &env,
+						       DRBD_D_UP_TO_DATE);
 		if ((stale || drbd_uuid_stale_for_source(&env, msg->initiator)) &&
 		    drbd_uuid_stable(&env))
 			return true;
