@@ -547,8 +547,7 @@ bool drbd_exposed_revert(struct drbd_peer_device *pd, struct drbd_uuid_env *env)
 
 		if (!peer->uuids || peer->no_bitmap)
 			continue;
-		if (drbd_diskless_peer_follows(&dev->uuids, peer->uuids,
-					       &dev->exposed))
+		if (drbd_diskless_peer_pins(&dev->uuids, peer, &dev->exposed))
 			return false;
 		/* Of several unused generations, keep the newest on a disk. */
 		if (drbd_uuid_connected(peer) &&

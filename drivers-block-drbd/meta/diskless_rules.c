@@ -399,13 +399,28 @@ bool drbd_diskless_unused_since(const struct drbd_uuids *ids,
  * Does the peer have the exposed generation, or a later one? A disk that has
  * gone back from an unused one still lists that in its history.
  */
-bool drbd_diskless_peer_follows(const struct drbd_uuids *ids,
-				const struct drbd_peer_uuids *view,
-				const struct drbd_exposed_uuid *exposed)
+static bool peer_follows(const struct drbd_uuids *ids,
+			 const struct drbd_peer_uuids *view,
+			 const struct drbd_exposed_uuid *exposed)
 {
 	return drbd_peer_has_uuid(view, ids->exposed) &&
 	       !(exposed_is_unused(ids, exposed, DRBD_ROLE_PRIMARY) &&
 		 drbd_uuid_equal(view->current_uuid, exposed->last_used));
+}
+
+/*
+ * Does @peer keep this node from giving up the exposed generation? Not if its
+ * disk is Inconsistent and has not confirmed the UUID: it can only get that by a
+ * resync, from a disk that counts by itself.
+ */
+bool drbd_diskless_peer_pins(const struct drbd_uuids *ids,
+			     const struct drbd_uuid_peer *peer,
+			     const struct drbd_exposed_uuid *exposed)
+{
+	if (peer->disk == DRBD_D_INCONSISTENT && peer->proto >= 124 &&
+	    peer->uuids->advanced_from)
+		return false;
+	return peer_follows(ids, peer->uuids, exposed);
 }
 
 /* This node's last UUID has no writes, and the peer continued without it. */
@@ -437,7 +452,7 @@ bool drbd_diskless_peer_ahead(const struct drbd_uuids *ids,
 	return !drbd_uuid_unset(ids->exposed) &&
 	       !drbd_uuid_equal(view->current_uuid, ids->exposed) &&
 	       !drbd_uuid_equal(view->current_uuid, ids->announced) &&
-	       (drbd_diskless_peer_follows(ids, view, exposed) ||
+	       (peer_follows(ids, view, exposed) ||
 		unused_uuid_superseded(ids, view, exposed, DRBD_ROLE_PRIMARY));
 }
 
@@ -613,7 +628,7 @@ drbd_diskless_compare(const struct drbd_uuids *ids,
 		return DRBD_EXPOSED_ADOPT;
 	if (drbd_uuid_equal(view->current_uuid, ids->exposed))
 		return DRBD_EXPOSED_SAME;
-	if (drbd_diskless_peer_follows(ids, view, exposed))
+	if (peer_follows(ids, view, exposed))
 		return newer;
 	if (drbd_diskless_newer_peers(ids, env, peer))
 		return DRBD_EXPOSED_OUTDATED;

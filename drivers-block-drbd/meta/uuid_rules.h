@@ -194,6 +194,9 @@ bool drbd_diskless_must_hold(const struct drbd_exposed_uuid *exposed,
 			     bool io_error, u32 epoch);
 u64 drbd_diskless_newer_peers(const struct drbd_uuids *ids,
 			      const struct drbd_uuid_env *env, int peer);
+bool drbd_diskless_peer_pins(const struct drbd_uuids *ids,
+			     const struct drbd_uuid_peer *peer,
+			     const struct drbd_exposed_uuid *exposed);
 bool drbd_diskless_may_revert(const struct drbd_uuids *ids,
 			      const struct drbd_peer_uuids *view,
 			      const struct drbd_uuid_slot *slot,
@@ -233,9 +236,6 @@ void drbd_exposed_use_earlier(struct drbd_exposed_uuid *exposed, u64 uuid);
 bool drbd_diskless_unused_since(const struct drbd_uuids *ids,
 				const struct drbd_exposed_uuid *exposed,
 				u64 uuid);
-bool drbd_diskless_peer_follows(const struct drbd_uuids *ids,
-				const struct drbd_peer_uuids *view,
-				const struct drbd_exposed_uuid *exposed);
 bool drbd_diskless_peer_ahead(const struct drbd_uuids *ids,
 			      const struct drbd_peer_uuids *view,
 			      const struct drbd_exposed_uuid *exposed);

@@ -995,6 +995,28 @@ static bool drbd_resync_start_due(struct drbd_peer_device *pd)
 	return false;
 }
 
+/*
+ * Once the resync from @pd is paused, P_PEERS_IN_SYNC of another source clears
+ * its bits. Such a packet must not predate a write in the bitmap of @pd, so
+ * receive those that are in flight first.
+ */
+static void drbd_resync_drain_sources(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_peer_device *source;
+	struct drbd_connection *conn;
+	bool target;
+
+	drbd_for_each_connection(dev->res, conn) {
+		spin_lock_irq(&dev->res->st.lock);
+		source = drbd_device_peer(dev, conn->node_id);
+		target = source && drbd_repl_is_target(drbd_pd_repl(source));
+		spin_unlock_irq(&dev->res->st.lock);
+		if (target)
+			drbd_drain_control(conn);
+	}
+}
+
 /* Start the resync, once the bitmap is complete. Runs in the resync work. */
 void drbd_resync_begin(struct drbd_peer_device *pd)
 {
@@ -1018,6 +1040,8 @@ void drbd_resync_begin(struct drbd_peer_device *pd)
 		}
 		drbd_ping_peer(pd->conn);
 	}
+	if (go && target)
+		drbd_resync_drain_sources(pd);
 	if (go && drbd_get_ldev(pd->dev)) {
 		drbd_resync_start_state_change(pd, target);
 		drbd_put_ldev(pd->dev);

@@ -1395,7 +1395,10 @@ static bool never_compared(int vol, u64 sector)
 	return false;
 }
 
-/* Blocks of a failed write are marked, and quorum-minimum-redundancy cannot spare a disk for their resync. */
+/*
+ * Blocks of a failed write are marked, and quorum-minimum-redundancy cannot spare a disk for their resync. A discard succeeds even if
+ * it has failed on one disk.
+ */
 bool judge_resync_awaits_demotion(void)
 {
 	int needed = world.res_opts.quorum_min_redundancy, disks = 0;
@@ -1406,7 +1409,7 @@ bool judge_resync_awaits_demotion(void)
 		primary |= n->view.primary && !n->diskless;
 	}
 	for_each_io(w)
-		failed |= !w->acked && w->kind != IO_READ;
+		failed |= (!w->acked && w->kind != IO_READ) || w->kind == IO_DISCARD;
 	if (needed == DRBD_QUORUM_MAJORITY)
 		needed = disks / 2 + 1;
 	return primary && failed && world.res_opts.quorum && needed >= disks && marked_sectors();
