@@ -601,7 +601,8 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 	case DRBD_EXPOSED_RELABEL:
 		break;
 	case DRBD_EXPOSED_ADOPT:
-		drbd_diskless_adopt(&dev->uuids, &pd->uuids, st->s.old.role);
+		if (drbd_diskless_adopt(&dev->uuids, &pd->uuids, env.role))
+			pd->conn->hs.retry = true;
 		break;
 	case DRBD_EXPOSED_RETRY:
 		pd->conn->hs.retry = true;

@@ -505,13 +505,17 @@ bool drbd_diskless_must_revert_uuid(const struct drbd_uuids *ids,
 /*
  * Expose the UUID of the peer with @view. After a start of this node, take an
  * ancestor for the previous one, so that drbd_diskless_uuid_is_lost() applies.
+ *
+ * Returns true if the handshake has to be repeated: the peer does not know the
+ * UUID that it was sent, and would outdate its disk for it.
  */
-void drbd_diskless_adopt(struct drbd_uuids *ids,
+bool drbd_diskless_adopt(struct drbd_uuids *ids,
 			 const struct drbd_peer_uuids *view,
 			 enum drbd_node_role role)
 {
 	u64 ancestor = view->history[0];
 	bool first = !ids->exposed;
+	bool unknown = !first && !drbd_peer_has_uuid(view, ids->exposed);
 	int n;
 
 	for (n = 0; !ancestor && n < DRBD_NODES; n++) {
@@ -521,6 +525,7 @@ void drbd_diskless_adopt(struct drbd_uuids *ids,
 	drbd_uuid_set_exposed(ids, view->current_uuid, role);
 	if (first)
 		ids->last_exposed = ancestor;
+	return unknown;
 }
 
 /*

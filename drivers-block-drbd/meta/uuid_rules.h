@@ -206,7 +206,7 @@ bool drbd_diskless_must_revert_uuid(const struct drbd_uuids *ids,
 				    const struct drbd_peer_uuids *view,
 				    int peer,
 				    const struct drbd_exposed_uuid *exposed);
-void drbd_diskless_adopt(struct drbd_uuids *ids,
+bool drbd_diskless_adopt(struct drbd_uuids *ids,
 			 const struct drbd_peer_uuids *view,
 			 enum drbd_node_role role);
 bool drbd_diskless_uuid_is_lost(const struct drbd_uuids *ids,
