@@ -410,8 +410,9 @@ static bool peer_follows(const struct drbd_uuids *ids,
 
 /*
  * Does @peer keep this node from giving up the exposed generation? Not if its
- * disk is Inconsistent and has not confirmed the UUID: it can only get that by a
- * resync, from a disk that counts by itself.
+ * disk is Inconsistent and has not confirmed the UUID, as peers do from protocol
+ * version 124 on. It can then only get the UUID by a resync, and the caller
+ * checks the sync source separately.
  */
 bool drbd_diskless_peer_pins(const struct drbd_uuids *ids,
 			     const struct drbd_uuid_peer *peer,
