@@ -481,6 +481,7 @@ static void drbd_attach_install_backing(struct drbd_attach_ctx *a)
 	sd = &st->s.dev[d];
 	dev->md_consistent = dev->sb.flags & DRBD_MDF_CONSISTENT;
 	dev->md_up_to_date = dev->sb.flags & DRBD_MDF_WAS_UP_TO_DATE;
+	dev->md_uuid = dev->sb.current_uuid;
 	sd->md_flags = dev->sb.flags;
 	sd->md_v08 = dev->sb.v08;
 	for (i = 0; i < DRBD_NODES; i++)

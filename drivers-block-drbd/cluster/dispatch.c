@@ -136,6 +136,15 @@ static int drbd_rx_write(struct drbd_connection *conn,
 
 	if (READ_ONCE(pd->resync.starting))
 		rv = drbd_resync_early_write(pd);
+	if (!rv && READ_ONCE(pd->dev->uuids.unreachable)) {
+		scoped_guard(spinlock_irq, &conn->res->st.lock) {
+			drbd_uuid_first_write(&pd->dev->uuids,
+					      conn->in.dagtag.last);
+			pd->dev->md_dirty = true;
+		}
+		drbd_incoming_commit(conn);
+		drbd_md_sync(pd->dev);
+	}
 	/* A peer can learn that we are Inconsistent before that is stored. */
 	if (!rv && !READ_ONCE(pd->dev->md_up_to_date) &&
 	    READ_ONCE(pd->dev->md_consistent)) {

@@ -591,6 +591,61 @@ static void follow_strong_nodes(struct drbd_uuids *ids,
 }
 
 /*
+ * Mask of the disks that follow the same Primary, but are not connected to this
+ * Secondary and so cannot confirm a new UUID. They count as unconfirmed only
+ * until the first write arrives. Up to then, a revert cannot give up data.
+ */
+static u32 unreachable_followers(const struct drbd_uuids *ids,
+				 const struct drbd_uuid_env *env)
+{
+	u32 nodes = 0;
+	int n;
+
+	if (env->role != DRBD_ROLE_SECONDARY)
+		return 0;
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (env->peer[n].configured && !ids->slots[n].uuid &&
+		    ids->slots[n].flags & DRBD_MDF_HAVE_BITMAP &&
+		    !drbd_uuid_connected(&env->peer[n]))
+			nodes |= drbd_node_mask(n);
+	}
+	return nodes;
+}
+
+/* Mark those of the @nodes that follow_strong_nodes() has advanced from @old. */
+static void mark_unreachable(struct drbd_uuids *ids, u32 nodes, u64 old)
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (!(nodes & drbd_node_mask(n)) ||
+		    !drbd_uuid_equal(ids->slots[n].fallback, old) ||
+		    !drbd_uuid_equal(ids->slots[n].uuid, ids->current_uuid))
+			continue;
+		drbd_uuid_set_slot(ids, n, 0, 0);
+		ids->slots[n].confirmed = old;
+		ids->unreachable |= drbd_node_mask(n);
+	}
+}
+
+/* A write follows @dagtag; see unreachable_followers(). Store @ids first. */
+void drbd_uuid_first_write(struct drbd_uuids *ids, u64 dagtag)
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		struct drbd_uuid_slot *slot = &ids->slots[n];
+		u64 old = slot->uuid ? 0 : slot->confirmed;
+
+		if (!(ids->unreachable & drbd_node_mask(n)) || !old)
+			continue;
+		drbd_uuid_set_slot(ids, n, ids->current_uuid, dagtag);
+		slot->fallback = old;
+	}
+	ids->unreachable = 0;
+}
+
+/*
  * A Primary, now at @dagtag, rotated its current UUID to @uuid. The nodes in
  * @weak do not get its writes. @fresh is a random UUID. The old UUID stays in a
  * slot or the history, for nodes that are not told yet.
@@ -625,6 +680,8 @@ void drbd_uuid_received_new_current(struct drbd_uuids *ids,
 			drbd_peer_uuids_advance(env->peer[n].uuids, uuid);
 	}
 	if (!result->views_only) {
+		u32 unreachable = unreachable_followers(ids, env);
+
 		if (env->disk == DRBD_D_UP_TO_DATE)
 			got = drbd_uuid_save_in_slots(ids, env, weak, dagtag,
 						      fresh);
@@ -632,6 +689,7 @@ void drbd_uuid_received_new_current(struct drbd_uuids *ids,
 		drbd_uuid_set_current(ids, uuid, env->role);
 		drbd_uuid_push_history(ids, old);
 		drbd_uuid_mark_unconfirmed(ids, env, old);
+		mark_unreachable(ids, unreachable, old);
 	}
 	for (n = 0; n < DRBD_NODES; n++) {
 		if (peer_wants_uuids(&env->peer[n], got & drbd_node_mask(n)))

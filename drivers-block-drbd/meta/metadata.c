@@ -641,8 +641,10 @@ int drbd_md_write_superblock(struct drbd_device *dev,
 			dev->sb.peers[node].flags |= DRBD_MDF_PEER_CONNECTED;
 	}
 	if (!err) {
+		guard(spinlock_irq)(&dev->res->st.lock);
 		WRITE_ONCE(dev->md_up_to_date, up_to_date);
 		WRITE_ONCE(dev->md_consistent, consistent);
+		dev->md_uuid = dev->sb.current_uuid;
 	}
 	return err;
 }
@@ -727,6 +729,19 @@ int drbd_md_store_outdated(struct drbd_device *dev)
 	guard(spinlock_irq)(&res->st.lock);
 	dev->outdating_since = 0;
 	return err;
+}
+
+/*
+ * A peer takes P_UUIDS110 as confirmation that our current UUID is on disk. So
+ * wait if another thread has changed that UUID, and is still storing it.
+ */
+void drbd_md_store_current_uuid(struct drbd_device *dev)
+{
+	scoped_guard(spinlock_irq, &dev->res->st.lock) {
+		if (drbd_uuid_equal(dev->uuids.current_uuid, dev->md_uuid))
+			return;
+	}
+	drbd_md_sync(dev);
 }
 
 void drbd_md_sync_all(struct drbd_resource *res)

@@ -198,6 +198,7 @@ void drbd_uuid_set_current(struct drbd_uuids *ids, u64 uuid,
 	if (changes) {
 		drbd_uuid_push_history(ids, ids->abandoned);
 		ids->abandoned = 0;
+		ids->unreachable = 0;
 	}
 	ids->creator = 0;
 	drbd_uuid_set_exposed(ids, uuid, role);

@@ -684,6 +684,32 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 }
 
 /*
+ * Mask of the disks that were lost while our new UUID was being stored, if that
+ * has suspended I/O. No write completes before the next rotation, so they are
+ * not announced as weak. The peer could otherwise not revert this generation.
+ */
+static u64 drbd_lost_since_rotation(struct drbd_device *dev,
+				    const struct drbd_uuid_env *env)
+{
+	struct drbd_states *st = &dev->res->st;
+	int d = drbd_states_dev(st, dev->volume);
+	u64 nodes = 0;
+	int n;
+
+	if (!dev->generating || d < 0 || !st->s.dev[d].old.want_new_uuid ||
+	    drbd_state_must_rotate_uuid(&st->s, d))
+		return 0;
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_slot *slot = &dev->uuids.slots[n];
+
+		if (env->peer[n].configured && !slot->uuid && slot->confirmed &&
+		    !drbd_uuid_connected(&env->peer[n]))
+			nodes |= drbd_node_mask(n);
+	}
+	return nodes;
+}
+
+/*
  * Compute the UUIDs to send and remember them, as the peer will decide by them.
  * Returns false if we are diskless.
  */
@@ -714,6 +740,8 @@ drbd_uuids_prepare_send(struct drbd_peer_device *pd, u64 flags,
 		}
 		drbd_uuid_build_packet(&dev->uuids, &env, node, bits, flags,
 				       out);
+		if (flags & DRBD_UUID_FLAG_NEW_DATAGEN)
+			out->node_mask &= ~drbd_lost_since_rotation(dev, &env);
 		/* 8.4 has no DRBD_UUID_UNKNOWN. */
 		if (drbd_conn_is_84(pd->conn))
 			out->bitmap[node] = dev->uuids.slots[node].uuid;
@@ -811,6 +839,7 @@ int drbd_send_uuids(struct drbd_peer_device *pd, u64 flags)
 	if (n < 0)
 		return drbd_send_current_uuid(pd, body.uuids.current_uuid,
 					      body.uuids.node_mask);
+	drbd_md_store_current_uuid(pd->dev);
 	return drbd_send_packet(pd->conn, DRBD_P_UUIDS110, pd->dev->volume,
 				&body, tail, n * sizeof(tail[0]));
 }

@@ -136,6 +136,7 @@ struct drbd_read_counters {
  * @md_up_to_date: the superblock on disk may have DRBD_MDF_WAS_UP_TO_DATE;
  *   after the attach, changed under &drbd_backing.io
  * @md_consistent: likewise for DRBD_MDF_CONSISTENT
+ * @md_uuid: the current UUID in the superblock on disk [S]
  * @outdating_since: when drbd_md_store_outdated() began to wait, or 0 [S]
  * @md_changes: counts changes of the metadata flags [S]
  * @md_settled: @md_changes when the on-disk bitmap last covered everything in
@@ -300,6 +301,7 @@ struct drbd_device {
 	bool md_dirty;
 	bool md_up_to_date;
 	bool md_consistent;
+	u64 md_uuid;
 	u64 outdating_since;
 	u32 md_changes;
 	u32 md_settled;

@@ -975,6 +975,12 @@ static bool must_send_state(const struct after_ctx *at)
 	const struct drbd_state_dev *dev = at->dev;
 
 	/*
+	 * After a forced promotion, the peer compares UUIDs on our next P_STATE.
+	 * That has to follow the new UUID; see drbd_role_send_to_peers().
+	 */
+	if (at->flags & DRBD_CHG_FORCE_UP_TO_DATE)
+		return false;
+	/*
 	 * After online growth no bitmaps are exchanged. The source must not see
 	 * us as Outdated before it starts, or it would stop replicating.
 	 */
@@ -996,10 +1002,8 @@ static bool must_send_state(const struct after_ctx *at)
 	/* The VerifyT side does not know where the verify stops. */
 	if (any_ends_as_target(at) || any_repl_ends(at, DRBD_R_VERIFY_S))
 		return true;
-	/* Attaching is not announced, and a forced disk only by the COMMIT. */
-	if (dev->old.disk != dev->new.disk &&
-	    dev->new.disk != DRBD_D_ATTACHING &&
-	    !(at->flags & DRBD_CHG_FORCE_UP_TO_DATE))
+	/* Attaching is not announced. */
+	if (dev->old.disk != dev->new.disk && dev->new.disk != DRBD_D_ATTACHING)
 		return true;
 	return dev->old.have_quorum != dev->new.have_quorum &&
 	       dev->new.disk >= DRBD_D_INCONSISTENT;

@@ -271,6 +271,8 @@ struct drbd_uuids {
 	u64 abandoned;
 	/* @current_uuid before the last rotation, or 0; not persistent */
 	u64 previous;
+	/* see unreachable_followers(); not persistent */
+	u32 unreachable;
 	/*
 	 * invalidated while good, or after a crash as Primary; it has not met a
 	 * disk or a Primary since, so it has no part in a later generation

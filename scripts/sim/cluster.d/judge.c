@@ -1467,9 +1467,6 @@ bool judge_at_rest(struct repair *repair)
 			for_each_io(w)
 				if (w->vol == v && must_survive(w))
 					expect_on(n, w, false, diverged[v] ? "divergence not detected" : "write lost", "at rest");
-			for_each_io(read)
-				if (read->vol == v && read->seen && n == first)
-					check_still_there(read, n);
 			at = -1;
 			do
 				at = disk_first_difference(first->vol[v].data, n->vol[v].data, at + 1, sectors);
@@ -1481,6 +1478,10 @@ bool judge_at_rest(struct repair *repair)
 					at, v, stamp_text(disk_stamp(first->vol[v].data, at, false)), first->id,
 					stamp_text(disk_stamp(n->vol[v].data, at, false)), n->id);
 		}
+		/* During a repair, the first disk may be one that is yet to get the data. */
+		for_each_io(read)
+			if (first && equal && read->vol == v && read->seen)
+				check_still_there(read, first);
 		diverged[v] = forked[v] = false;
 	}
 	for_each_io(w)
