@@ -410,9 +410,11 @@ static unsigned int uuids_received_requests(const struct drbd_uuids *ids,
 	u64 flags = peer->uuids->flags;
 	unsigned int todo = 0;
 
+	/* An attach is decided by the flags that were sent for it. */
 	if ((flags & DRBD_UUID_FLAG_GOT_STABLE) &&
 	    peer->repl == DRBD_R_ESTABLISHED && may_compare_uuids(env, from) &&
-	    env_has_disk(env) && !drbd_uuid_crossed_promotion(ids, env, from))
+	    env->disk > DRBD_D_NEGOTIATING &&
+	    !drbd_uuid_crossed_promotion(ids, env, from))
 		todo |= worse_disk_could_win(ids, env, from, crashed) ?
 			DRBD_RECV_REPLY_DISKS : DRBD_RECV_REPLY;
 	if (flags & DRBD_UUID_FLAG_RESYNC)

@@ -263,11 +263,8 @@ bool drbd_rival_report_pending(struct drbd_device *dev)
 	       time_before64(get_jiffies_64(), dev->raised_until);
 }
 
-/*
- * May the Outdated disk become UpToDate? It takes an empty transaction to show
- * that the peers are still there, and that no Primary is out of reach.
- */
-bool drbd_disk_is_newest(struct drbd_device *dev)
+/* Are all other disks present, and neither better than Outdated nor newer? */
+static bool drbd_no_better_disk(struct drbd_device *dev)
 {
 	struct drbd_states *st = &dev->res->st;
 	const struct drbd_uuids *ids = &dev->uuids;
@@ -276,8 +273,6 @@ bool drbd_disk_is_newest(struct drbd_device *dev)
 	lockdep_assert_held(&st->lock);
 
 	if (!dev->rivals || dev->outdated ||
-	    drbd_req_disk(dev) != DRBD_D_OUTDATED ||
-	    !drbd_uuid_is_last_good(dev, ids->current_uuid) ||
 	    (st->s.old.role == DRBD_ROLE_PRIMARY &&
 	     !drbd_uuid_equal(ids->current_uuid, ids->exposed)))
 		return false;
@@ -298,14 +293,50 @@ bool drbd_disk_is_newest(struct drbd_device *dev)
 	return true;
 }
 
+/*
+ * May the Outdated disk become UpToDate? It takes an empty transaction to show
+ * that the peers are still there, and that no Primary is out of reach.
+ */
+bool drbd_disk_is_newest(struct drbd_device *dev)
+{
+	return drbd_req_disk(dev) == DRBD_D_OUTDATED &&
+	       drbd_uuid_is_last_good(dev, dev->uuids.current_uuid) &&
+	       drbd_no_better_disk(dev);
+}
+
+/*
+ * A resync from a Consistent disk leaves its target Consistent. It misses the
+ * empty transaction of its source if that one is outdated first. So it needs
+ * one of its own, unless a Primary or a newer disk will cause a resync.
+ */
+static bool drbd_stays_consistent(struct drbd_device *dev,
+				  const struct drbd_uuid_env *env)
+{
+	int n;
+
+	if (env->disk != DRBD_D_CONSISTENT || drbd_uuid_authoritative(env))
+		return false;
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *peer = &env->peer[n];
+
+		if (peer->repl == DRBD_R_ESTABLISHED &&
+		    peer->disk == DRBD_D_UP_TO_DATE && peer->uuids &&
+		    drbd_uuid_equal(peer->uuids->current_uuid,
+				    dev->uuids.current_uuid))
+			return true;
+	}
+	return drbd_no_better_disk(dev);
+}
+
 static noinline_for_stack bool drbd_recovery_due(struct drbd_device *dev)
 {
 	struct drbd_uuid_env env;
 
-	if (dev->res->st.s.weak || !drbd_disk_is_newest(dev))
+	if (dev->res->st.s.weak)
 		return false;
 	drbd_volume_uuid_env(dev, &env);
-	return drbd_uuid_may_upgrade_disk(&dev->uuids, &env);
+	return (drbd_disk_is_newest(dev) || drbd_stays_consistent(dev, &env)) &&
+	       drbd_uuid_may_upgrade_disk(&dev->uuids, &env);
 }
 
 /*
