@@ -614,18 +614,25 @@ static u32 unreachable_followers(const struct drbd_uuids *ids,
 	return nodes;
 }
 
-/* Mark those of the @nodes that follow_strong_nodes() has advanced from @old. */
-static void mark_unreachable(struct drbd_uuids *ids, u32 nodes, u64 old)
+/*
+ * Mark those of the @nodes that follow_strong_nodes() has advanced. A revert
+ * may only go back further than @old for those that were @marked already.
+ */
+static void mark_unreachable(struct drbd_uuids *ids, u32 nodes, u32 marked,
+			     u64 old)
 {
 	int n;
 
 	for (n = 0; n < DRBD_NODES; n++) {
-		if (!(nodes & drbd_node_mask(n)) ||
-		    !drbd_uuid_equal(ids->slots[n].fallback, old) ||
-		    !drbd_uuid_equal(ids->slots[n].uuid, ids->current_uuid))
+		u64 fallback = ids->slots[n].fallback;
+
+		if (!(nodes & drbd_node_mask(n)) || !fallback ||
+		    !drbd_uuid_equal(ids->slots[n].uuid, ids->current_uuid) ||
+		    !(drbd_uuid_equal(fallback, old) ||
+		      marked & drbd_node_mask(n)))
 			continue;
 		drbd_uuid_set_slot(ids, n, 0, 0);
-		ids->slots[n].confirmed = old;
+		ids->slots[n].confirmed = fallback;
 		ids->unreachable |= drbd_node_mask(n);
 	}
 }
@@ -683,6 +690,7 @@ void drbd_uuid_received_new_current(struct drbd_uuids *ids,
 	}
 	if (!result->views_only) {
 		u32 unreachable = unreachable_followers(ids, env);
+		u32 marked = ids->unreachable;
 
 		if (env->disk == DRBD_D_UP_TO_DATE)
 			got = drbd_uuid_save_in_slots(ids, env, weak, dagtag,
@@ -691,7 +699,7 @@ void drbd_uuid_received_new_current(struct drbd_uuids *ids,
 		drbd_uuid_set_current(ids, uuid, env->role);
 		drbd_uuid_push_history(ids, old);
 		drbd_uuid_mark_unconfirmed(ids, env, old);
-		mark_unreachable(ids, unreachable, old);
+		mark_unreachable(ids, unreachable, marked, old);
 	}
 	for (n = 0; n < DRBD_NODES; n++) {
 		if (peer_wants_uuids(&env->peer[n], got & drbd_node_mask(n)))

@@ -416,7 +416,7 @@ static bool drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 	struct drbd_states *st = &dev->res->st;
 	u64 random[2] = { get_random_u64(), get_random_u64() };
 	struct drbd_uuid_env env;
-	u64 unconfirmed = 0;
+	u64 unconfirmed = 0, adopt = forced ? 0 : ~0ULL;
 	bool made = false;
 	u64 old, weak;
 	int node;
@@ -446,6 +446,10 @@ static bool drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 		if (env.peer[node].configured &&
 		    !drbd_uuid_connected(&env.peer[node]))
 			dev->outlived |= drbd_node_mask(node);
+		/* Only a peer that a forced UUID leaves behind is resynced. */
+		if (env.peer[node].disk == DRBD_D_UP_TO_DATE &&
+		    !dev->uuids.slots[node].uuid)
+			adopt |= drbd_node_mask(node);
 	}
 	if (made) {
 		drbd_uuid_set_exposed(&dev->uuids, dev->uuids.current_uuid,
@@ -474,9 +478,9 @@ static bool drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 	if (drbd_new_uuid_revert(dev, old))
 		return true;
 	drbd_info(dev, "new current UUID %016llX\n", dev->uuids.current_uuid);
-	drbd_send_uuids_to_connected(dev, ~0ULL,
-				     forced ? 0 : DRBD_UUID_FLAG_NEW_DATAGEN,
+	drbd_send_uuids_to_connected(dev, adopt, DRBD_UUID_FLAG_NEW_DATAGEN,
 				     0, 0);
+	drbd_send_uuids_to_connected(dev, ~adopt, 0, 0, 0);
 	return true;
 }
 
