@@ -410,13 +410,31 @@ void drbd_expose_later_uuid(struct drbd_device *dev)
 		drbd_uuid_set_exposed(&dev->uuids, uuid, env.role);
 }
 
+/*
+ * Mask of the peers that have to adopt even the UUID of a forced promotion. It
+ * has not left them behind, so no resync will bring it.
+ */
+static u64 drbd_uuid_good_followers(const struct drbd_uuids *ids,
+				    const struct drbd_uuid_env *env)
+{
+	u64 nodes = 0;
+	int node;
+
+	for (node = 0; node < DRBD_NODES; node++) {
+		if (env->peer[node].disk == DRBD_D_UP_TO_DATE &&
+		    !ids->slots[node].uuid)
+			nodes |= drbd_node_mask(node);
+	}
+	return nodes;
+}
+
 /* Returns false if drbd_claim_rotation() fails. */
 static bool drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 {
 	struct drbd_states *st = &dev->res->st;
 	u64 random[2] = { get_random_u64(), get_random_u64() };
 	struct drbd_uuid_env env;
-	u64 unconfirmed = 0, adopt = forced ? 0 : ~0ULL;
+	u64 unconfirmed = 0, adopt = ~0ULL;
 	bool made = false;
 	u64 old, weak;
 	int node;
@@ -446,14 +464,12 @@ static bool drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 		if (env.peer[node].configured &&
 		    !drbd_uuid_connected(&env.peer[node]))
 			dev->outlived |= drbd_node_mask(node);
-		/* Only a peer that a forced UUID leaves behind is resynced. */
-		if (env.peer[node].disk == DRBD_D_UP_TO_DATE &&
-		    !dev->uuids.slots[node].uuid)
-			adopt |= drbd_node_mask(node);
 	}
 	if (made) {
 		drbd_uuid_set_exposed(&dev->uuids, dev->uuids.current_uuid,
 				      st->s.old.role);
+		if (forced)
+			adopt = drbd_uuid_good_followers(&dev->uuids, &env);
 		dev->md_dirty = true;
 		dev->unannounced = forced ? 0 : dev->uuids.current_uuid;
 		dev->uuid_sender = drbd_node_mask(dev->res->node_id);
