@@ -569,7 +569,7 @@ void judge_observe(void)
 		if (n->life && n->view.primary != (n->life->tenure & 1)) {
 			n->life->tenure++;
 			n->life->tenure_start = moment();
-			n->life->failed = n->life->overtaken = false;
+			n->life->failed = n->life->overtaken = n->life->succeeded = false;
 			memset(n->life->used, 0, sizeof(n->life->used));
 			world.count[N_PROMOTIONS] += n->view.primary;
 		}
@@ -879,7 +879,7 @@ static bool refuses_crashed_primary(const struct node *n)
 /* "Recovery": a Primary without a disk has missed the last UUID of a second one, which has crashed. It cannot tell that it is unused. */
 static bool missed_uuid_of_second_primary(const struct node *n, int vol)
 {
-	if (!n->view.primary || !world.net_conf.two_primaries || !no_disk(n, vol) || good_disks_of(n, vol))
+	if (!n->view.primary || !(world.net_conf.two_primaries || n->life->succeeded) || !no_disk(n, vol) || good_disks_of(n, vol))
 		return false;
 	for_each_id(peer, n->peers & ~n->view.connected)
 		if (world.node[peer]->vol[vol].crashed_primary && good(world.node[peer], vol) &&
@@ -1086,6 +1086,9 @@ void judge_submit(struct io *io)
 			io->offered |= 1U << peer;
 	io->may_be_stale = may_be_stale(io);
 	io->disks_apart = disks_apart(io->life->node, io->vol);
+	for_each_member(m)
+		if (m->view.primary && m != io->life->node && io->life->node->view.primary && !io->read_only)
+			m->life->succeeded = true;
 	say(1, "%s", io_text(io));
 	note_use(io);
 }

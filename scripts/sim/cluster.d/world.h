@@ -142,6 +142,7 @@ struct life {
 	bool failed;			/* a request has, in this tenure */
 	bool stalled;			/* a request has taken more than 300 ms */
 	bool overtaken;			/* diskless or Inconsistent, and a Primary that it could not see was used, in this tenure */
+	bool succeeded;			/* another Primary has had a request, completed or not, in this tenure */
 	bool used[VOLUMES];		/* in this tenure */
 	unsigned long changes_at_ack[VOLUMES];	/* the state in which the last write completed */
 };
