@@ -307,14 +307,16 @@ bool drbd_disk_is_newest(struct drbd_device *dev)
 /*
  * A resync from a Consistent disk leaves its target Consistent. It misses the
  * empty transaction of its source if that one is outdated first. So it needs
- * one of its own, unless a Primary or a newer disk will cause a resync.
+ * one of its own, unless a Primary or a newer disk will cause a resync. If that
+ * does not raise it either, the disk waits for an absent node like any other.
  */
 static bool drbd_stays_consistent(struct drbd_device *dev,
 				  const struct drbd_uuid_env *env)
 {
 	int n;
 
-	if (env->disk != DRBD_D_CONSISTENT || drbd_uuid_authoritative(env))
+	if (env->disk != DRBD_D_CONSISTENT || dev->tried_consistent ||
+	    drbd_uuid_authoritative(env))
 		return false;
 	for (n = 0; n < DRBD_NODES; n++) {
 		const struct drbd_uuid_peer *peer = &env->peer[n];
@@ -552,6 +554,8 @@ void drbd_resync_request_schedule(struct drbd_device *dev)
 	drbd_update_stale_tags(dev);
 	if (st->s.dev[d].old.disk != DRBD_D_INCONSISTENT)
 		dev->unfinished = 0;
+	if (st->s.dev[d].old.disk != DRBD_D_CONSISTENT)
+		dev->tried_consistent = false;
 	if (st->s.dev[d].old.disk == DRBD_D_UP_TO_DATE) {
 		if (dev->asked)
 			cancel_delayed_work(&dev->ask_work);
@@ -582,7 +586,10 @@ drbd_resync_request_get_source(struct drbd_device *dev, bool *remind)
 
 	guard(spinlock_irq)(&dev->res->st.lock);
 	if (drbd_recovery_due(dev)) {
-		dev->asked++;
+		if (drbd_req_disk(dev) == DRBD_D_CONSISTENT)
+			dev->tried_consistent = true;
+		else
+			dev->asked++;
 		drbd_cluster_queue_empty_twopc(dev->res);
 	}
 	pd = drbd_resync_request_pick_source(dev, remind);

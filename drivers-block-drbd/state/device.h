@@ -211,6 +211,7 @@ struct drbd_read_counters {
  * @unused_next: an unused successor of @last_good that a peer has, or 0 [S]
  * @included: nodes that no generation after @last_good has left behind, of
  *   those that this node may have voted for [S]
+ * @tried_consistent: drbd_stays_consistent() has had its transaction [S]
  * @rivals: this node, and those that drbd_disk_is_newest() compares it with;
  *   0 once one of them may have newer data than @last_good [S]
  * @blank: peers that have stayed connected with freshly created metadata since
@@ -360,6 +361,7 @@ struct drbd_device {
 	u64 last_good;
 	u64 unused_next;
 	u64 included;
+	bool tried_consistent;
 	u64 rivals;
 	u64 blank;
 	u64 raised;
