@@ -516,13 +516,14 @@ static void drbd_md_write_bitmap_before_flags(struct drbd_device *dev)
 	bool all, consistent;
 	u32 changes;
 
-	if (!READ_ONCE(dev->md_dirty))
-		return;
-	spin_lock_irq(&st->lock);
-	changes = dev->md_changes;
-	drbd_md_storable_flags(dev, &all);
-	consistent = dev->sb.flags & DRBD_MDF_CONSISTENT;
-	spin_unlock_irq(&st->lock);
+	/* The caller may have seen a part of a state change that is not over. */
+	scoped_guard(spinlock_irq, &st->lock) {
+		if (!dev->md_dirty)
+			return;
+		changes = dev->md_changes;
+		drbd_md_storable_flags(dev, &all);
+		consistent = dev->sb.flags & DRBD_MDF_CONSISTENT;
+	}
 	if (!all)
 		drbd_flush_before_md(dev->backing);
 	if ((all && consistent) || !drbd_bitmap_write(dev))

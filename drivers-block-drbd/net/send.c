@@ -820,6 +820,30 @@ static noinline_for_stack int drbd_uuids_encode(struct drbd_peer_device *pd,
 }
 
 /*
+ * A Primary that is a sync target shows its new UUID as that of its source. If
+ * that overtook P_CURRENT_UUID, the peer would not take the latter for a new
+ * generation; see peer_adopted_uuid(). So send that packet now, if it is due.
+ */
+static void drbd_announce_new_uuid(struct drbd_peer_device *pd,
+				   const struct drbd_wire_uuids *next)
+{
+	struct drbd_device *dev = pd->dev;
+	u64 uuid, weak;
+
+	scoped_guard(spinlock_irq, &dev->res->st.lock) {
+		uuid = dev->exposed.newest;
+		weak = ~dev->exposed.newest_nodes;
+		if (!dev->generating || !uuid ||
+		    !(next->uuid_flags & DRBD_UUID_FLAG_SYNC_TARGET) ||
+		    !drbd_uuid_equal(next->current_uuid, uuid) ||
+		    weak & drbd_node_mask(pd->conn->node_id))
+			return;
+	}
+	if (drbd_conn_cstate(pd->conn) == DRBD_C_CONNECTED)
+		drbd_send_current_uuid(pd, uuid, weak);
+}
+
+/*
  * Send P_UUIDS110, or P_CURRENT_UUID if diskless. The DRBD_UUID_FLAG_* in
  * @flags are added to those derived from the state.
  */
@@ -839,6 +863,7 @@ int drbd_send_uuids(struct drbd_peer_device *pd, u64 flags)
 	if (n < 0)
 		return drbd_send_current_uuid(pd, body.uuids.current_uuid,
 					      body.uuids.node_mask);
+	drbd_announce_new_uuid(pd, &body.uuids);
 	drbd_md_store_current_uuid(pd->dev);
 	return drbd_send_packet(pd->conn, DRBD_P_UUIDS110, pd->dev->volume,
 				&body, tail, n * sizeof(tail[0]));
