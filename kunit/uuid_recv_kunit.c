@@ -457,6 +457,10 @@ static void recv_strong_test(struct kunit *test)
 	f->ids.slots[5].uuid = T;
 	f->ids.slots[7].uuid = T;
 	drbd_uuid_received_new_current(&f->ids, &f->env, A, ~0xfULL, 9, FRESH, &result);
+	/* Node 2 counts as unconfirmed until the first write. */
+	KUNIT_EXPECT_EQ(test, f->ids.slots[2].uuid, 0);
+	KUNIT_EXPECT_EQ(test, f->ids.slots[2].confirmed, U);
+	drbd_uuid_first_write(&f->ids, 9);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[1].uuid, 0);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[2].uuid, A);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[3].uuid, A);
@@ -482,6 +486,7 @@ static void recv_strong_diskless_test(struct kunit *test)
 	f->env.peer[1].role = DRBD_ROLE_PRIMARY;
 	f->ids.slots[3].uuid = T;
 	drbd_uuid_received_new_current(&f->ids, &f->env, A, ~0xdULL, 9, FRESH, &result);
+	drbd_uuid_first_write(&f->ids, 9);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[2].uuid, A);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[3].uuid, T);
 }
