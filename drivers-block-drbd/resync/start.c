@@ -329,15 +329,26 @@ bool drbd_bitmap_give_up(struct drbd_peer_device *pd)
 	return syncing;
 }
 
+/* Within one generation, the better disk goes first, else the lower node id. */
+static bool drbd_source_before_peer(struct drbd_peer_device *pd,
+				    enum drbd_disk peer_disk)
+{
+	enum drbd_disk disk = drbd_req_disk(pd->dev);
+
+	if (disk != peer_disk &&
+	    drbd_uuid_equal(pd->dev->uuids.current_uuid, pd->uuids.current_uuid))
+		return disk > peer_disk;
+	return pd->dev->res->node_id < pd->conn->node_id;
+}
+
 /*
  * The peer asks for a resync while we wait for its bitmap. Unless its disk is
- * better than Outdated, it waits for ours too, and the lower node id becomes
+ * better than Outdated, it waits for ours too, so one of the two has to become
  * the source. Returns true if that is this node.
  */
 bool drbd_resync_request_yield(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
-	int node = pd->conn->node_id;
 	struct drbd_state_pd *sp;
 	struct drbd_change chg;
 
@@ -345,7 +356,8 @@ bool drbd_resync_request_yield(struct drbd_peer_device *pd)
 	chg.cause = "resync-request";
 	sp = drbd_pd_state(pd);
 	if (!sp || sp->old.repl != DRBD_R_WF_BITMAP_T ||
-	    sp->old.disk > DRBD_D_OUTDATED || node < st->s.node_id) {
+	    sp->old.disk > DRBD_D_OUTDATED ||
+	    !drbd_source_before_peer(pd, sp->old.disk)) {
 		drbd_change_cancel(&chg);
 		return false;
 	}
