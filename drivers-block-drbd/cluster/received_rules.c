@@ -637,7 +637,11 @@ static void mark_unreachable(struct drbd_uuids *ids, u32 nodes, u32 marked,
 	}
 }
 
-/* A write follows @dagtag; see unreachable_followers(). Store @ids first. */
+/*
+ * The first write of this generation has arrived, after @dagtag. From now on,
+ * assume that the unreachable followers have the current UUID, which rules out
+ * a revert. The caller writes the superblock before it submits that write.
+ */
 void drbd_uuid_first_write(struct drbd_uuids *ids, u64 dagtag)
 {
 	int n;

@@ -516,7 +516,7 @@ static void drbd_md_write_bitmap_before_flags(struct drbd_device *dev)
 	bool all, consistent;
 	u32 changes;
 
-	/* The caller may have seen a part of a state change that is not over. */
+	/* Take the lock: a running state change may not have set md_dirty yet. */
 	scoped_guard(spinlock_irq, &st->lock) {
 		if (!dev->md_dirty)
 			return;

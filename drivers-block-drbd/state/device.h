@@ -211,7 +211,8 @@ struct drbd_read_counters {
  * @unused_next: an unused successor of @last_good that a peer has, or 0 [S]
  * @included: nodes that no generation after @last_good has left behind, of
  *   those that this node may have voted for [S]
- * @tried_consistent: drbd_stays_consistent() has had its transaction [S]
+ * @tried_consistent: an empty transaction was tried to make the Consistent disk
+ *   UpToDate; see drbd_stays_consistent() [S]
  * @rivals: this node, and those that drbd_disk_is_newest() compares it with;
  *   0 once one of them may have newer data than @last_good [S]
  * @blank: peers that have stayed connected with freshly created metadata since

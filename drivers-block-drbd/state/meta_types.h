@@ -271,7 +271,10 @@ struct drbd_uuids {
 	u64 abandoned;
 	/* @current_uuid before the last rotation, or 0; not persistent */
 	u64 previous;
-	/* see unreachable_followers(); not persistent */
+	/*
+	 * mask of the disconnected peers that count as unconfirmed until the
+	 * first write arrives; see unreachable_followers(); not persistent
+	 */
 	u32 unreachable;
 	/*
 	 * invalidated while good, or after a crash as Primary; it has not met a
