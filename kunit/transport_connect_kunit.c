@@ -65,6 +65,15 @@ static void close_both(struct test_node *a, struct test_node *b)
 	drbd_pair_close(b);
 }
 
+/* With this connect-int, a test fails if the node waits for its next attempt. */
+static void never_retry(struct test_node *node)
+{
+	struct drbd_transport_conf conf = node->t->conf;
+
+	conf.connect_int = 2 * TEST_LIMIT / HZ;
+	KUNIT_EXPECT_EQ(node->test, drbd_transport_set_conf(node->t, &conf), 0);
+}
+
 static void connect_test(struct kunit *test)
 {
 	struct test_node *a, *b;
@@ -73,6 +82,8 @@ static void connect_test(struct kunit *test)
 	a = drbd_pair_node(test, 0);
 	b = drbd_pair_node(test, 1);
 	KUNIT_EXPECT_FALSE(test, has_stream(a, DRBD_DATA_STREAM));
+	never_retry(a);
+	never_retry(b);
 	drbd_pair_connect(a, b);
 	/* b has the greater address, so it accepted the control stream */
 	KUNIT_EXPECT_TRUE(test, test_bit(DRBD_TRANSPORT_TIEBREAKER, &b->t->flags));
@@ -287,6 +298,36 @@ static void connect_half_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_pair_join(b), 0);
 	KUNIT_EXPECT_TRUE(test, test_bit(DRBD_TRANSPORT_TIEBREAKER, &b->t->flags));
 	sock_release(again);
+	sock_release(control);
+	sock_release(listener);
+}
+
+/* An attempt that fails after the peer has connected is repeated at once. */
+static void connect_overtaken_test(struct kunit *test)
+{
+	struct socket *listener, *filler, *control, *mine;
+	struct test_node *b;
+
+	drbd_pair_create(test);
+	b = drbd_pair_node(test, 1);
+	never_retry(b);
+	/* a full accept queue keeps the attempt pending */
+	listener = drbd_pair_raw_listen(test, 1);
+	KUNIT_EXPECT_EQ(test, kernel_listen(listener, 0), 0);
+	filler = drbd_pair_raw_connect(test, 9, 1);
+	drbd_pair_start(b, drbd_pair_connect_fn);
+	control = drbd_pair_raw_connect(test, 1, 2);
+	drbd_pair_raw_send(control, first_control, sizeof(first_control));
+
+	/* reset the attempt before the node sees it succeed */
+	scoped_guard(mutex, &b->t->path_lock) {
+		sock_release(drbd_pair_raw_accept(test, listener));
+		mine = drbd_pair_raw_accept(test, listener);
+		sock_no_linger(mine->sk);
+		sock_release(mine);
+	}
+	KUNIT_EXPECT_EQ(test, drbd_pair_join(b), 0);
+	sock_release(filler);
 	sock_release(control);
 	sock_release(listener);
 }
@@ -554,6 +595,7 @@ static struct kunit_case connect_cases[] = {
 	KUNIT_CASE_SLOW(connect_garbage_test),
 	KUNIT_CASE(connect_crossed_test),
 	KUNIT_CASE(connect_half_test),
+	KUNIT_CASE_SLOW(connect_overtaken_test),
 	KUNIT_CASE_SLOW(connect_closing_test),
 	KUNIT_CASE(connect_options_test),
 	KUNIT_CASE(connect_abort_test),

@@ -42,6 +42,7 @@ struct drbd_tcp_setup {
 	unsigned long attempt_at;	/* time of the next attempt */
 	unsigned long check_at;	/* when to check that both @held are alive */
 	bool accepted_last;	/* the peer connected last, so we are next */
+	bool overtaken;	/* the peer has connected since @attempt began */
 };
 
 static const struct drbd_transport_conf *
@@ -220,6 +221,7 @@ static void tcp_setup_accepted(struct drbd_tcp_setup *d,
 		tcp_setup_cancel_attempt(d);
 	tcp_setup_hold(d, path, stream, s);
 	d->accepted_last = true;
+	d->overtaken = true;
 	/* Back off at random, or the attempts would cross again. */
 	if (crossed && get_random_u32_below(2))
 		tcp_setup_attempt_later(d);
@@ -298,6 +300,9 @@ static int tcp_setup_failed(struct drbd_tcp_setup *d, const char *step, int err)
 	if (!tcp_setup_err_expected(err))
 		drbd_transport_err(t, "%s failed, err = %d\n", step, err);
 
+	/* The peer listens by now, and waits for the attempt that is due. */
+	if (d->overtaken)
+		return 0;
 	tcp_setup_attempt_later(d);
 	if (!tcp_setup_stay(d) && tried < list_count_nodes(&t->paths)) {
 		d->tried = tried;
@@ -314,6 +319,7 @@ static int tcp_setup_start_attempt(struct drbd_tcp_setup *d)
 	struct socket *sock;
 	int err;
 
+	d->overtaken = false;
 	tcp_setup_set_path(&d->last, tcp_setup_next_path(d));
 	/* Skip a path on which the peer might reach another program. */
 	err = drbd_tcp_listen(d->last);
