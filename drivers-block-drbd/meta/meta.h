@@ -218,7 +218,7 @@ int drbd_md_sync_backing(struct drbd_device *dev, struct drbd_backing *backing);
 int drbd_md_sync(struct drbd_device *dev);
 int drbd_md_set_flushes(struct drbd_device *dev, bool flushes);
 int drbd_md_store_outdated(struct drbd_device *dev);
-void drbd_md_store_current_uuid(struct drbd_device *dev);
+int drbd_md_store_current_uuid(struct drbd_device *dev);
 void drbd_md_sync_all(struct drbd_resource *res);
 void drbd_write_bitmaps(struct drbd_resource *res);
 void drbd_fail_disk(struct drbd_device *dev);

@@ -735,14 +735,15 @@ int drbd_md_store_outdated(struct drbd_device *dev)
 /*
  * A peer takes P_UUIDS110 as confirmation that our current UUID is on disk. So
  * wait if another thread has changed that UUID, and is still storing it.
+ * Fails if the disk is lost first.
  */
-void drbd_md_store_current_uuid(struct drbd_device *dev)
+int drbd_md_store_current_uuid(struct drbd_device *dev)
 {
 	scoped_guard(spinlock_irq, &dev->res->st.lock) {
 		if (drbd_uuid_equal(dev->uuids.current_uuid, dev->md_uuid))
-			return;
+			return 0;
 	}
-	drbd_md_sync(dev);
+	return drbd_md_sync(dev);
 }
 
 void drbd_md_sync_all(struct drbd_resource *res)

@@ -860,11 +860,14 @@ int drbd_send_uuids(struct drbd_peer_device *pd, u64 flags)
 		return n < 0 ? 0 : drbd_send_packet(pd->conn, DRBD_P_UUIDS,
 						    pd->dev->volume, &body,
 						    NULL, 0);
+	if (n >= 0) {
+		drbd_announce_new_uuid(pd, &body.uuids);
+		if (drbd_md_store_current_uuid(pd->dev))
+			n = drbd_uuids_encode(pd, flags, &body.uuids, tail);
+	}
 	if (n < 0)
 		return drbd_send_current_uuid(pd, body.uuids.current_uuid,
 					      body.uuids.node_mask);
-	drbd_announce_new_uuid(pd, &body.uuids);
-	drbd_md_store_current_uuid(pd->dev);
 	return drbd_send_packet(pd->conn, DRBD_P_UUIDS110, pd->dev->volume,
 				&body, tail, n * sizeof(tail[0]));
 }
