@@ -136,7 +136,9 @@ static int drbd_rx_write(struct drbd_connection *conn,
 
 	if (READ_ONCE(pd->resync.starting))
 		rv = drbd_resync_early_write(pd);
-	if (!rv && READ_ONCE(pd->dev->uuids.unreachable)) {
+	/* The receiver for another Primary may still be storing this. */
+	if (!rv && (READ_ONCE(pd->dev->uuids.unreachable) ||
+		    READ_ONCE(pd->dev->md_unreachable))) {
 		scoped_guard(spinlock_irq, &conn->res->st.lock) {
 			drbd_uuid_first_write(&pd->dev->uuids,
 					      conn->in.dagtag.last);

@@ -603,7 +603,7 @@ int drbd_md_write_superblock(struct drbd_device *dev,
 			     struct drbd_backing *backing, bool moving)
 {
 	bool lost = READ_ONCE(backing->writes_lost);
-	bool up_to_date, consistent;
+	bool up_to_date, consistent, unreachable;
 	unsigned long sources;
 	u32 log_needed;
 	int node, err = 0;
@@ -624,6 +624,9 @@ int drbd_md_write_superblock(struct drbd_device *dev,
 	consistent = dev->sb.flags & DRBD_MDF_CONSISTENT;
 	if (consistent)
 		WRITE_ONCE(dev->md_consistent, true);
+	unreachable = dev->uuids.unreachable;
+	if (unreachable)
+		WRITE_ONCE(dev->md_unreachable, true);
 	spin_unlock_irq(&dev->res->st.lock);
 	if (dev->sb.flags & DRBD_MDF_CONSISTENT)
 		err = drbd_flush_before_md(backing);
@@ -645,6 +648,7 @@ int drbd_md_write_superblock(struct drbd_device *dev,
 		guard(spinlock_irq)(&dev->res->st.lock);
 		WRITE_ONCE(dev->md_up_to_date, up_to_date);
 		WRITE_ONCE(dev->md_consistent, consistent);
+		WRITE_ONCE(dev->md_unreachable, unreachable);
 		dev->md_uuid = dev->sb.current_uuid;
 	}
 	return err;

@@ -136,6 +136,7 @@ struct drbd_read_counters {
  * @md_up_to_date: the superblock on disk may have DRBD_MDF_WAS_UP_TO_DATE;
  *   after the attach, changed under &drbd_backing.io
  * @md_consistent: likewise for DRBD_MDF_CONSISTENT
+ * @md_unreachable: likewise for the slots of &drbd_uuids.unreachable
  * @md_uuid: the current UUID in the superblock on disk [S]
  * @outdating_since: when drbd_md_store_outdated() began to wait, or 0 [S]
  * @md_changes: counts changes of the metadata flags [S]
@@ -303,6 +304,7 @@ struct drbd_device {
 	bool md_dirty;
 	bool md_up_to_date;
 	bool md_consistent;
+	bool md_unreachable;
 	u64 md_uuid;
 	u64 outdating_since;
 	u32 md_changes;
