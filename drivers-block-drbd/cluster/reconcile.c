@@ -79,6 +79,15 @@ static bool drbd_reconcile_notify_volume(struct drbd_peer_device *pd,
 	return owed;
 }
 
+/*
+ * How far we have the writes of @lost. It may have restarted and left again
+ * while a P_PEER_DAGTAG was on its way, and the peer goes by what we sent then.
+ */
+static u64 drbd_reconcile_dagtag(struct drbd_connection *lost)
+{
+	return lost->in.dagtag.last ?: lost->reconcile.before_restart;
+}
+
 static void drbd_reconcile_notify_peer(struct drbd_connection *conn,
 				       struct drbd_connection *lost,
 				       bool is_reply)
@@ -92,7 +101,7 @@ static void drbd_reconcile_notify_peer(struct drbd_connection *conn,
 	if (!told)
 		return;
 	scoped_guard(spinlock_irq, &conn->res->st.lock)
-		dagtag = lost->in.dagtag.last;
+		dagtag = drbd_reconcile_dagtag(lost);
 	drbd_send_peer_dagtag(conn, lost->node_id, dagtag);
 }
 
@@ -107,6 +116,8 @@ static bool drbd_reconcile_notify_peers(struct drbd_connection *lost)
 	spin_lock_irq(&res->st.lock);
 	c = drbd_states_conn(&res->st, lost->node_id);
 	due = c >= 0 && res->st.s.conn[c].old.lost_primary_notice;
+	if (due)
+		lost->reconcile.before_restart = 0;
 	spin_unlock_irq(&res->st.lock);
 	if (!due)
 		return false;
@@ -321,7 +332,8 @@ static void drbd_reconcile_start(struct drbd_connection *conn,
 	h = kmalloc_obj(*h, GFP_NOIO | __GFP_NOFAIL);
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "reconcile";
-	what = drbd_reconcile_compare(conn, h, lost->in.dagtag.last - dagtag);
+	what = drbd_reconcile_compare(conn, h,
+				      drbd_reconcile_dagtag(lost) - dagtag);
 	if (what == DRBD_RECONCILE_TARGET) {
 		conn->reconcile.lost = lost->node_id;
 		conn->reconcile.dagtag = dagtag;
