@@ -570,18 +570,27 @@ static void drbd_md_fill_superblock(struct drbd_device *dev)
 	drbd_sb_record_bitmap(sb);
 }
 
-/* Mask of the nodes whose slots have all changes since their bitmap UUIDs */
+/*
+ * Mask of the nodes whose slots have all changes since their bitmap UUIDs. An
+ * empty slot stands for the current UUID. On an UpToDate disk, the attach takes
+ * it for complete anyway.
+ */
 static u64 drbd_md_complete_nodes(struct drbd_device *dev)
 {
 	const struct drbd_uuid_slot *slots = dev->uuids.slots;
+	bool up_to_date = dev->sb.flags & DRBD_MDF_WAS_UP_TO_DATE;
+	u64 empty = up_to_date ? 0 : dev->uuids.current_uuid;
 	u64 nodes = 0;
 	int i;
 
 	for (i = 0; i < DRBD_NODES; i++) {
-		if (slots[i].uuid && slots[i].flags & DRBD_MDF_HAVE_BITMAP)
+		u64 since = slots[i].uuid ?: empty;
+
+		if (since && slots[i].flags & DRBD_MDF_HAVE_BITMAP &&
+		    !drbd_uuid_equal(dev->partial[i], since))
 			nodes |= drbd_node_mask(i);
 	}
-	return nodes & ~drbd_bm_partial_nodes(dev);
+	return nodes;
 }
 
 /* Mark activity log and bitmap invalid: a crash then forces a full sync. */
