@@ -206,12 +206,34 @@ static bool drbd_source_follows_fencer(struct drbd_peer_device *pd)
 	return false;
 }
 
+/*
+ * Mask of the slots that lack changes since @start, our UUID when the resync
+ * began. A node that got its last block in an earlier generation has all of
+ * those marked.
+ */
+static u64 drbd_slots_partial_since(struct drbd_device *dev, u64 start)
+{
+	u64 partial = drbd_bm_partial_nodes(dev);
+	int n;
+
+	/* Another source may have brought a later one meanwhile. */
+	if (!drbd_uuid_equal(start, dev->uuids.current_uuid))
+		return partial;
+	for (n = 0; n < DRBD_NODES; n++) {
+		u64 delivered = dev->uuids.slots[n].delivered;
+
+		if (delivered && !drbd_uuid_equal(delivered, start))
+			partial &= ~drbd_node_mask(n);
+	}
+	return partial;
+}
+
 static void drbd_resync_adopt_uuids(struct drbd_peer_device *pd,
 				    const struct drbd_resync_result *result,
 				    struct drbd_resync_findings *found)
 {
 	struct drbd_device *dev = pd->dev;
-	u64 partial = drbd_bm_partial_nodes(dev);
+	u64 partial = drbd_slots_partial_since(dev, pd->resync.start_uuid);
 	u64 old = dev->uuids.current_uuid;
 	struct drbd_uuid_env env;
 	int n;
