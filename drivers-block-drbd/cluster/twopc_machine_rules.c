@@ -360,21 +360,23 @@ static void twopc_initiator_apply(struct drbd_twopc *tp,
  *
  * A node outdates its disks if COMMIT names a Primary that is not its neighbor.
  * A Primary without data should not cause that. DRBD_TWOPC_PRI_INCAPABLE covers
- * all Primaries, so if others have data, promotions and empty transactions omit
- * it instead. The others still name it then, unless it is their initiator.
+ * all Primaries, so if others have data, omit it instead. The target of a
+ * connect is still named, as the connect may give it data.
  */
 static u64 twopc_build_commit(struct drbd_twopc *tp)
 {
 	u64 reachable = tp->reply.reachable_nodes;
 	u64 target_reachable = tp->target_reachable;
+	u64 omit = tp->reply.incapable;
 
+	if (drbd_twopc_is_connect(&tp->msg))
+		omit &= ~drbd_node_mask(tp->msg.target);
 	tp->end = twopc_end_msg(tp, DRBD_TWOPC_COMMIT);
 	tp->end.primary_nodes = tp->reply.primary_nodes;
 	if (tp->reply.primary_nodes && !tp->reply.weak_nodes)
 		tp->end.flags |= DRBD_TWOPC_PRI_INCAPABLE;
-	else if (drbd_twopc_role_value(&tp->msg) == DRBD_ROLE_PRIMARY ||
-		 drbd_twopc_is_empty(&tp->msg))
-		tp->end.primary_nodes &= ~tp->reply.incapable;
+	else
+		tp->end.primary_nodes &= ~omit;
 	if (drbd_twopc_is_disconnect(&tp->msg) &&
 	    !(reachable & target_reachable)) {
 		tp->target_end = tp->end;
