@@ -487,6 +487,7 @@ static void drbd_resync_init_run(struct drbd_peer_device *pd)
 		.capacity = get_capacity(pd->dev->disk),
 	};
 	r->answered = 0;
+	r->recent = 0;
 	r->thin_bytes = 0;
 	r->tick_due = jiffies;
 	r->written = jiffies;

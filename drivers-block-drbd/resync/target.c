@@ -809,6 +809,24 @@ static void drbd_resync_init_scan(struct drbd_peer_device *pd)
 		bdev_discard_granularity(drbd_data_bdev(pd->dev->backing));
 }
 
+/* Sectors that may be in flight before anything is known about the link */
+#define MIN_WINDOW	(DRBD_RESYNC_MAX_SIZE >> SECTOR_SHIFT)
+#define WINDOW_MS	4000ULL
+
+/*
+ * Sectors that a resync at a fixed rate may have in flight: MIN_WINDOW, plus
+ * those answered in about the last WINDOW_MS. On a slower link, it would
+ * otherwise fill max-buffers, and state changes time out behind the replies.
+ */
+static u64 drbd_resync_window(struct drbd_resync *r, u64 elapsed)
+{
+	u32 ms = min(div_u64(elapsed, NSEC_PER_MSEC), WINDOW_MS);
+
+	r->recent -= div_u64(r->recent * ms, WINDOW_MS);
+	r->recent += r->answered;
+	return MIN_WINDOW + r->recent;
+}
+
 /* Run the controller. Returns the number of bits to request in this tick. */
 u32 drbd_resync_controller_step(struct drbd_peer_device *pd)
 {
@@ -827,6 +845,9 @@ u32 drbd_resync_controller_step(struct drbd_peer_device *pd)
 	input.in_flight = r->in_flight;
 	input.elapsed = now - r->tick;
 	input.max_in_flight = (u64)pd->conn->conf.max_buffers * PAGE_SECTORS;
+	if (!r->plan.nr)
+		input.max_in_flight = min(input.max_in_flight,
+					  drbd_resync_window(r, input.elapsed));
 	drbd_resync_tick_budget(&r->plan, &pd->conf, &input, &budget);
 	r->answered = 0;
 	r->tick = now;
@@ -875,9 +896,9 @@ static void drbd_resync_request_blocks(struct drbd_peer_device *pd, u32 blocks,
 }
 
 /*
- * A thin resync requests at least one granule per tick, whatever the budget.
- * That is free for zeroes, but data must keep to the configured rate. Returns
- * whether it is more than a second ahead, @elapsed ns after the last call.
+ * A thin resync requests at least one granule per tick while little is in
+ * flight. That is free for zeroes, but data must keep to the configured rate.
+ * Returns whether it is over a second ahead, @elapsed ns after the last call.
  */
 static bool drbd_thin_rate_exceeded(struct drbd_peer_device *pd, u64 elapsed)
 {
@@ -970,7 +991,8 @@ static void drbd_resync_make_requests(struct drbd_peer_device *pd)
 	if (r->scan.discard_granularity &&
 	    drbd_thin_rate_exceeded(pd, r->tick - last_tick))
 		return;
-	if (r->scan.discard_granularity && (refused || !blocks))
+	if (r->scan.discard_granularity &&
+	    (refused || (!blocks && READ_ONCE(r->in_flight) < MIN_WINDOW)))
 		blocks = 1;
 	if (blocks)
 		drbd_resync_request_blocks(pd, blocks, unsuccessful, due);

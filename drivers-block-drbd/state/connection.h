@@ -355,6 +355,7 @@ struct drbd_resync {
 	/* sectors requested (target) or sent (source), and not yet answered */
 	u32 in_flight;
 	u32 answered;		/* sectors answered since the last tick */
+	u64 recent;		/* those of earlier ticks, decaying */
 	u64 thin_bytes;		/* thin: data received ahead of the rate */
 	u64 thin_rate;		/* that rate, in bytes per second */
 	u64 tick;		/* time of the last tick, in nanoseconds */
