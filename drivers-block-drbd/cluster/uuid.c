@@ -1024,8 +1024,9 @@ bool drbd_must_meet_disk_first(struct drbd_peer_device *pd)
 }
 
 /*
- * Has the peer stayed up while this Secondary restarted? With protocol C, it
- * then has all completed writes of this generation, and must stay UpToDate.
+ * Has the peer stayed up while this Secondary restarted, or copied a disk that
+ * has been overwritten since? With protocol C, it then has all completed writes
+ * of this generation, and must stay UpToDate.
  * DRBD_UUID_FLAG_CRASHED_PRIMARY makes such a peer the source. But both may be
  * at a remote site, where only this disk has been resynced from a mirror.
  */
@@ -1039,7 +1040,8 @@ static bool drbd_peer_outlived_us(struct drbd_peer_device *pd,
 	       env->role == DRBD_ROLE_SECONDARY &&
 	       pd->state.disk == DRBD_D_UP_TO_DATE &&
 	       pd->uuids.flags & DRBD_UUID_FLAG_RECONNECT &&
-	       !test_bit(DRBD_CONN_RECONNECT, &pd->conn->flags) &&
+	       (!test_bit(DRBD_CONN_RECONNECT, &pd->conn->flags) ||
+		drbd_uuid_source_overwritten(&pd->dev->uuids, env)) &&
 	       !drbd_req_state(pd->dev)->old.primary_lost_quorum;
 }
 

@@ -1190,3 +1190,20 @@ bool drbd_uuid_peer_lags(const struct drbd_uuid_env *env, int node)
 	}
 	return false;
 }
+
+/*
+ * Is the source of our last resync being overwritten within that generation, or
+ * has it been? What we have copied from it is then no better than it was.
+ */
+bool drbd_uuid_source_overwritten(const struct drbd_uuids *ids,
+				  const struct drbd_uuid_env *env)
+{
+	const struct drbd_uuid_peer *source;
+
+	if (!env->stable_source)
+		return false;
+	source = &env->peer[__ffs64(env->stable_source)];
+	return drbd_uuid_connected(source) && source->uuids &&
+	       drbd_uuid_equal(source->uuids->current_uuid, ids->current_uuid) &&
+	       (source->disk == DRBD_D_INCONSISTENT || source->uuids->dirty_bits);
+}

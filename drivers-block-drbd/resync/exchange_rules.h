@@ -104,6 +104,8 @@ bool drbd_uuid_peer_is_current(const struct drbd_uuids *ids,
 			       enum drbd_disk reported);
 bool drbd_sync_stable_source(const struct drbd_uuid_env *env, int self,
 			     int source, u64 two_primaries);
+bool drbd_uuid_source_overwritten(const struct drbd_uuids *ids,
+				  const struct drbd_uuid_env *env);
 bool drbd_uuid_peer_lags(const struct drbd_uuid_env *env, int node);
 
 #endif
