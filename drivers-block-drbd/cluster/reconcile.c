@@ -81,11 +81,15 @@ static bool drbd_reconcile_notify_volume(struct drbd_peer_device *pd,
 
 /*
  * How far we have the writes of @lost. It may have restarted and left again
- * while a P_PEER_DAGTAG was on its way, and the peer goes by what we sent then.
+ * while we waited for the P_PEER_DAGTAG of @conn, which goes by what we sent.
  */
-static u64 drbd_reconcile_dagtag(struct drbd_connection *lost)
+static u64 drbd_reconcile_dagtag(struct drbd_connection *conn,
+				 struct drbd_connection *lost)
 {
-	return lost->in.dagtag.last ?: lost->reconcile.before_restart;
+	if (!lost->in.dagtag.last &&
+	    conn->reconcile.awaited & drbd_node_mask(lost->node_id))
+		return lost->reconcile.announced;
+	return lost->in.dagtag.last;
 }
 
 static void drbd_reconcile_notify_peer(struct drbd_connection *conn,
@@ -100,8 +104,13 @@ static void drbd_reconcile_notify_peer(struct drbd_connection *conn,
 		told |= drbd_reconcile_notify_volume(pd, is_reply);
 	if (!told)
 		return;
-	scoped_guard(spinlock_irq, &conn->res->st.lock)
-		dagtag = drbd_reconcile_dagtag(lost);
+	scoped_guard(spinlock_irq, &conn->res->st.lock) {
+		if (!is_reply) {
+			lost->reconcile.announced = lost->in.dagtag.last;
+			conn->reconcile.awaited |= drbd_node_mask(lost->node_id);
+		}
+		dagtag = drbd_reconcile_dagtag(conn, lost);
+	}
 	drbd_send_peer_dagtag(conn, lost->node_id, dagtag);
 }
 
@@ -116,8 +125,6 @@ static bool drbd_reconcile_notify_peers(struct drbd_connection *lost)
 	spin_lock_irq(&res->st.lock);
 	c = drbd_states_conn(&res->st, lost->node_id);
 	due = c >= 0 && res->st.s.conn[c].old.lost_primary_notice;
-	if (due)
-		lost->reconcile.before_restart = 0;
 	spin_unlock_irq(&res->st.lock);
 	if (!due)
 		return false;
@@ -165,6 +172,7 @@ void drbd_reconcile_peer_lost(struct drbd_connection *conn)
 	int c;
 
 	spin_lock_irq(&res->st.lock);
+	conn->reconcile.awaited = 0;
 	c = drbd_states_conn(&res->st, conn->node_id);
 	for (d = 0; c >= 0 && d < s->ndev; d++) {
 		struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
@@ -333,7 +341,8 @@ static void drbd_reconcile_start(struct drbd_connection *conn,
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "reconcile";
 	what = drbd_reconcile_compare(conn, h,
-				      drbd_reconcile_dagtag(lost) - dagtag);
+				      drbd_reconcile_dagtag(conn, lost) - dagtag);
+	conn->reconcile.awaited &= ~drbd_node_mask(lost->node_id);
 	if (what == DRBD_RECONCILE_TARGET) {
 		conn->reconcile.lost = lost->node_id;
 		conn->reconcile.dagtag = dagtag;
@@ -574,8 +583,10 @@ int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag)
 		scoped_guard(spinlock_irq, &conn->res->st.lock)
 			drbd_reconcile_check_done(conn->res);
 	} else {
-		scoped_guard(spinlock_irq, &conn->res->st.lock)
+		scoped_guard(spinlock_irq, &conn->res->st.lock) {
+			conn->reconcile.awaited &= ~drbd_node_mask(lost);
 			drbd_reconcile_note_gap(from, conn->node_id, dagtag);
+		}
 		drbd_for_each_peer_device(conn, pd) {
 			drbd_flush_source_lost_primary(pd, lost);
 			drbd_reconcile_decline(pd);

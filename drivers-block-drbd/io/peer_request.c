@@ -1115,8 +1115,6 @@ int drbd_got_dagtag(struct drbd_connection *conn, struct drbd_peer_device *pd,
 		    struct drbd_packet *p)
 {
 	spin_lock_irq(&conn->res->st.lock);
-	if (conn->in.dagtag.last && !p->body.dagtag.dagtag)
-		conn->reconcile.before_restart = conn->in.dagtag.last;
 	conn->in.dagtag.last = p->body.dagtag.dagtag;
 	conn->in.dagtag.fresh = true;
 	drbd_dagtag_advanced(conn);

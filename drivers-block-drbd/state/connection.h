@@ -49,8 +49,10 @@ struct drbd_reconcile_peer {
 	u64 answered;
 	/* only a P_PEER_ACK beyond this clears &drbd_resource.skipped */
 	u64 skipped_at;
-	/* the peer's last dagtag before it restarted and counted from 0 */
-	u64 before_restart;
+	/* the dagtag that we sent to the others when we lost this Primary */
+	u64 announced;
+	/* mask of lost nodes for which the peer has yet to answer that */
+	u64 awaited;
 	/* last lost node of which the peer has more writes than we do */
 	int lost;
 	u64 dagtag;	/* the peer's position in the write stream of @lost */
