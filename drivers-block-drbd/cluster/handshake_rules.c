@@ -743,8 +743,9 @@ static bool revert_allowed(const struct drbd_handshake *h, bool guarded)
 {
 	const struct drbd_uuid_compare_input *c = &h->c;
 
+	/* An invalidated disk has no writes to lose. */
 	if (!guarded && (h->two_primaries || c->wire_protocol == 'A') &&
-	    !missing_uuid_is_proof(h))
+	    !missing_uuid_is_proof(h) && !c->ids->invalidated)
 		return false;
 	if (h->sb.always || h->dry_run || c->proto < 124)
 		return false;
@@ -855,14 +856,19 @@ static bool peer_disk_quorate(const struct drbd_handshake *h)
 	       h->peer_disk != DRBD_D_OUTDATED;
 }
 
+/* Is this an attach between two Secondaries that follow no Primary? */
+static bool attach_may_reconnect(const struct drbd_handshake *h)
+{
+	return h->attach && h->role == DRBD_ROLE_SECONDARY &&
+	       h->peer_role == DRBD_ROLE_SECONDARY &&
+	       h->stable && h->c.view->flags & DRBD_UUID_FLAG_STABLE;
+}
+
 /* Only a connect can wait, or revert a disk that is attached. */
 static bool attach_needs_reconnect(const struct drbd_handshake *h,
 				   enum drbd_strategy strategy)
 {
-	if (!h->attach || h->role != DRBD_ROLE_SECONDARY ||
-	    h->peer_role != DRBD_ROLE_SECONDARY)
-		return false;
-	if (!h->stable || !(h->c.view->flags & DRBD_UUID_FLAG_STABLE))
+	if (!attach_may_reconnect(h))
 		return false;
 	if (attached_disk_may_revert(h, strategy))
 		return true;
@@ -969,6 +975,9 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 		   (split && (suspect || deserted)) ||
 		   (source && h->defer_resync && !h->attach)) {
 		r->notices |= DRBD_HS_MAYBE_UNUSED;
+		/* Without its disk, this node may never meet the third one. */
+		r->reconnect = split && contested && attach_may_reconnect(h) &&
+			       h->own_disk == DRBD_D_NEGOTIATING;
 	} else {
 		/* No policy may prefer unused data to completed writes. */
 		if (split && (peer_may_revert || contested))
