@@ -716,7 +716,9 @@ static bool drbd_resync_pass_continue(struct drbd_peer_device *pd, bool ahead)
 	end = drbd_resync_pass_end(drbd_all_peers_replicate(pd->dev),
 				   r->progress.failed, weight, r->last_weight);
 	r->last_weight = weight;
-	if (end == DRBD_PASS_REPLICATE && !drbd_sources_have_started(pd))
+	/* A source whose disk has failed may never start. */
+	if (end == DRBD_PASS_REPLICATE && !r->progress.failed &&
+	    !drbd_sources_have_started(pd))
 		end = DRBD_PASS_AGAIN;
 	spin_unlock_irq(&res->st.lock);
 	switch (end) {

@@ -897,7 +897,7 @@ static bool is_ahead_of_all_disks(const struct node *n, int vol)
 	if (PROTOCOL != DRBD_PROTOCOL_A || !n->view.primary || good_disks_of(n, vol))
 		return false;
 	for_each_io(w)
-		if (w->life == n->life && w->vol == vol && w->excuse)
+		if (w->life == n->life && w->vol == vol && (w->excuse || w->in_doubt))
 			return true;
 	for_each_member(m)
 		if (may_lack && m->view.vol[vol].disk > DRBD_D_INCONSISTENT)
@@ -1238,6 +1238,9 @@ static void check_write(struct io *w)
 
 	world.count[N_WRITES]++;
 	w->life->changes_at_ack[w->vol] = n->view.changes;
+	/* The peer may have had zeroes there before, so that nothing is lost. But the Primary cannot tell. */
+	for_each_id(id, w->kind == IO_WRITE ? 0 : w->offered & ~ID(n))
+		w->in_doubt |= !net_alive_since(n, world.node[id]);
 	/* One that the quorum has got may still be waiting for the local disk. For a discard, no disk shows that. */
 	for_each_id(id, PROTOCOL == DRBD_PROTOCOL_C && !late ? w->offered : 0)
 		late |= !has(world.node[id], w) && world.node[id]->vol[w->vol].hit < w->start;

@@ -167,6 +167,7 @@ struct io {
 	bool may_be_stale;		/* of a read */
 	bool disks_apart;		/* disks_apart() when it was submitted */
 	const char *excuse;		/* why this write may be lost */
+	bool in_doubt;			/* of zeroes or a discard: it has completed over a dead link */
 	u32 offered;			/* nodes with a good disk when it was submitted */
 	u32 expected;			/* nodes that it was replicated to */
 	u32 failing;			/* those of @expected whose disk had a fault when it completed */
