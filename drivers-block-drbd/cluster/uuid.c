@@ -1024,9 +1024,9 @@ bool drbd_must_meet_disk_first(struct drbd_peer_device *pd)
 }
 
 /*
- * Has the peer stayed up while this Secondary restarted, or copied a disk that
- * has been overwritten since? With protocol C, it then has all completed writes
- * of this generation, and must stay UpToDate.
+ * Has the peer stayed up while this Secondary restarted, or while our last sync
+ * source was overwritten? With protocol C, it then has all completed writes of
+ * this generation, and must stay UpToDate.
  * DRBD_UUID_FLAG_CRASHED_PRIMARY makes such a peer the source. But both may be
  * at a remote site, where only this disk has been resynced from a mirror.
  */
