@@ -344,8 +344,9 @@ drbd_trust_peers_again(struct drbd_peer_device *pd, bool exposed)
 	struct drbd_states *st = &dev->res->st;
 	struct drbd_connection *conn;
 	struct drbd_uuid_env env;
-	unsigned long n;
 	u64 same = 0, stale = 0;
+	enum drbd_disk disk;
+	unsigned long n;
 
 	drbd_volume_uuid_env(dev, &env);
 	if (env.disk >= DRBD_D_NEGOTIATING ||
@@ -365,17 +366,20 @@ drbd_trust_peers_again(struct drbd_peer_device *pd, bool exposed)
 		else if (pd->conf.bitmap && pd->state.disk < DRBD_D_UP_TO_DATE &&
 			 pd->state.role == DRBD_ROLE_SECONDARY)
 			stale |= drbd_node_mask(n);
+		/* It has yet to report follow_diskless_primary(). */
+		disk = pd->state.conn < DRBD_R_ESTABLISHED &&
+		       env.role == DRBD_ROLE_PRIMARY ? env.peer[n].disk :
+						       pd->state.disk;
 		/* Reconnect: only a handshake with us makes it UpToDate. */
 		if (same & drbd_node_mask(n) && env.role == DRBD_ROLE_PRIMARY &&
-		    (pd->state.disk == DRBD_D_CONSISTENT ||
-		     pd->state.disk == DRBD_D_OUTDATED)) {
+		    (disk == DRBD_D_CONSISTENT || disk == DRBD_D_OUTDATED)) {
 			drbd_info(pd, "has the exposed UUID %016llX, but is not UpToDate; reconnecting\n",
 				  dev->uuids.exposed);
 			drbd_transport_abort(conn->transport);
 		}
 		if ((exposed || same & drbd_node_mask(n)) &&
 		    env.peer[n].disk == DRBD_D_CONSISTENT &&
-		    pd->state.disk == DRBD_D_UP_TO_DATE)
+		    disk == DRBD_D_UP_TO_DATE)
 			drbd_states_pd(st, n, dev->volume)->new.disk =
 				DRBD_D_UP_TO_DATE;
 	}

@@ -390,9 +390,6 @@ static bool drbd_req_untracked(struct drbd_req *req,
 	/* Our disk was attached later; its sync source may lack the write. */
 	if (io->disk == DRBD_D_UP_TO_DATE && !(req->r.state & local))
 		return true;
-	/* A peer is UpToDate now, but the write was never meant for it. */
-	if (~io->stale & ~(u64)req->r.peers)
-		return true;
 	/* The nodes that have quorum now may lack this write, or undo it. */
 	if (io->suspended && !io->quorate &&
 	    (io->disk != DRBD_D_UP_TO_DATE || drbd_req_acked_peers(req)))

@@ -87,7 +87,11 @@ drbd_source_report_stale(struct drbd_peer_device *pd)
 static bool drbd_resync_is_stable(struct drbd_peer_device *pd)
 {
 	struct drbd_device *dev = pd->dev;
+	u64 good = ~drbd_io_state(dev)->stale & ~drbd_node_mask(pd->conn->node_id);
 
+	/* Old data and only some writes of the Primary are not consistent. */
+	if (good && drbd_source_lags(pd))
+		return false;
 	if (!pd->resync.unstable && !drbd_source_report_stale(pd))
 		return true;
 	return dev->resync_stable &&
