@@ -372,6 +372,7 @@ static void drbd_attach_load_uuids(struct drbd_device *dev)
 {
 	struct drbd_uuids *ids = &dev->uuids;
 	const struct drbd_sb *sb = &dev->sb;
+	u64 primaries = 0;
 	int i;
 
 	lockdep_assert_held(&dev->res->st.lock);
@@ -400,7 +401,12 @@ static void drbd_attach_load_uuids(struct drbd_device *dev)
 		ids->slots[i].stale_tag =
 			FIELD_GET(DRBD_MDF_PEER_STALE_TAG, sb->peers[i].flags);
 		ids->slots[i].flags &= ~DRBD_MDF_PEER_STALE_TAG;
+		if (sb->peers[i].flags & DRBD_MDF_PEER_LAST_PRIMARY)
+			primaries |= drbd_node_mask(i);
+		ids->slots[i].flags &= ~DRBD_MDF_PEER_LAST_PRIMARY;
 	}
+	if (!dev->res->cluster.last_primaries)
+		dev->res->cluster.last_primaries = primaries;
 	memcpy(ids->history, sb->history, sizeof(ids->history));
 	drbd_uuid_set_primary(ids, dev->res->st.s.old.role);
 }

@@ -335,7 +335,10 @@ static void drbd_state_compute_quorum(struct drbd_states *st, unsigned int d,
 		node->bitmap = sp->bitmap;
 		node->tiebreaker = !pd || pd->conf.peer_tiebreaker;
 		node->remote_read = st->s.conn[c].new.allow_remote_read;
-		node->left_behind = pd && dev->uuids.slots[id].uuid;
+		/* A far node that gets the writes has the current UUID there. */
+		node->left_behind = pd && dev->uuids.slots[id].uuid &&
+				    !drbd_uuid_equal(dev->uuids.slots[id].uuid,
+						     dev->uuids.current_uuid);
 		node->doubted = pd && !node->left_behind &&
 				(doubt_all ||
 				 dev->doubted & drbd_node_mask(id));

@@ -533,6 +533,22 @@ static void drbd_md_write_bitmap_before_flags(struct drbd_device *dev)
 	spin_unlock_irq(&st->lock);
 }
 
+/* An Outdated disk needs these after a restart, and only with quorum. */
+static void drbd_md_record_last_primaries(struct drbd_device *dev)
+{
+	struct drbd_sb *sb = &dev->sb;
+	int i;
+
+	if (!dev->res->st.s.quorum_on || sb->flags & DRBD_MDF_WAS_UP_TO_DATE)
+		return;
+	/* An entry without flags is unused, and has to stay so. */
+	for (i = 0; i < DRBD_NODES; i++) {
+		if (sb->peers[i].flags &&
+		    dev->res->cluster.last_primaries & drbd_node_mask(i))
+			sb->peers[i].flags |= DRBD_MDF_PEER_LAST_PRIMARY;
+	}
+}
+
 /* Copy the UUIDs and flags that are in use to @dev->sb. */
 static void drbd_md_fill_superblock(struct drbd_device *dev)
 {
@@ -566,6 +582,7 @@ static void drbd_md_fill_superblock(struct drbd_device *dev)
 		sb->peers[i].flags |=
 			FIELD_PREP(DRBD_MDF_PEER_STALE_TAG, slot->stale_tag);
 	}
+	drbd_md_record_last_primaries(dev);
 	memcpy(sb->history, dev->uuids.history, sizeof(sb->history));
 	drbd_sb_record_bitmap(sb);
 }

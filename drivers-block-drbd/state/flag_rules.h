@@ -52,6 +52,8 @@
 #define DRBD_MDF_PEER_FULL_SYNC		BIT(3)	/* set all bits on attach */
 /* was seen with a disk, so it may have newer data even if it is Diskless now */
 #define DRBD_MDF_PEER_DEVICE_SEEN	BIT(4)
+/* on disk only: the node is in &drbd_cluster.last_primaries */
+#define DRBD_MDF_PEER_LAST_PRIMARY	BIT(15)
 /* the node id is in use, so it counts for quorum even without a slot */
 #define DRBD_MDF_NODE_EXISTS		BIT(16)
 /* on disk only: holds &drbd_uuid_slot.stale_tag */
