@@ -283,6 +283,24 @@ static bool drbd_target_may_have_finished(struct drbd_peer_device *pd)
 	       !(dev->outlived & drbd_node_mask(pd->conn->node_id));
 }
 
+/*
+ * May another disk have missed the UUID that has left @node behind? It would not
+ * know that @node is stale, and could form a quorum with it.
+ */
+static bool drbd_voter_shares_uuid(struct drbd_device *dev, int node)
+{
+	const struct drbd_uuid_slot *slots = dev->uuids.slots;
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (n != node && slots[n].flags & DRBD_MDF_HAVE_BITMAP &&
+		    drbd_uuid_equal(drbd_uuid_fallback(&slots[n]),
+				    slots[node].uuid))
+			return true;
+	}
+	return false;
+}
+
 static void drbd_state_compute_quorum(struct drbd_states *st, unsigned int d,
 				      unsigned int flags,
 				      struct drbd_quorum_result *result)
@@ -339,7 +357,8 @@ static void drbd_state_compute_quorum(struct drbd_states *st, unsigned int d,
 		node->left_behind = pd && dev->uuids.slots[id].uuid &&
 				    !drbd_uuid_equal(dev->uuids.slots[id].uuid,
 						     dev->uuids.current_uuid);
-		node->doubted = pd && !node->left_behind &&
+		node->doubted = pd && (!node->left_behind ||
+				       drbd_voter_shares_uuid(dev, id)) &&
 				(doubt_all ||
 				 dev->doubted & drbd_node_mask(id));
 		node->doubted |= pd && drbd_target_may_have_finished(pd);

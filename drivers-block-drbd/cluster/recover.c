@@ -443,8 +443,8 @@ bool drbd_data_worth_a_reconnect(struct drbd_device *dev)
 
 /*
  * A resync from a weak or unstable source leaves this disk Inconsistent. If the
- * Primary had no data, there is no better source, and equal UUIDs start no
- * resync when it is demoted. Returns the old source then, or DRBD_NO_NODE.
+ * Primary had no data, there is no better source, and that need not claim
+ * another resync after the demotion. Returns it then, or DRBD_NO_NODE.
  */
 static int drbd_source_to_resume(struct drbd_device *dev,
 				 const struct drbd_uuid_env *env)
@@ -465,8 +465,7 @@ static int drbd_source_to_resume(struct drbd_device *dev,
 		if (dev->unfinished & drbd_node_mask(node) &&
 		    peer->disk == DRBD_D_OUTDATED && peer->proto >= 119 &&
 		    peer->uuids &&
-		    drbd_uuid_equal(peer->uuids->current_uuid,
-				    dev->uuids.current_uuid))
+		    drbd_peer_has_uuid(peer->uuids, dev->uuids.current_uuid))
 			found = node;
 	}
 	return found;

@@ -391,8 +391,7 @@ static bool drbd_req_untracked(struct drbd_req *req,
 	if (io->disk == DRBD_D_UP_TO_DATE && !(req->r.state & local))
 		return true;
 	/* The nodes that have quorum now may lack this write, or undo it. */
-	if (io->suspended && !io->quorate &&
-	    (io->disk != DRBD_D_UP_TO_DATE || drbd_req_acked_peers(req)))
+	if (io->suspended && !io->quorate)
 		return true;
 	drbd_request_for_each_peer(&req->r, node) {
 		if ((req->r.net[node] & mask) != DRBD_REQ_EXP_BARRIER_ACK)
