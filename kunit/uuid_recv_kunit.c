@@ -65,6 +65,12 @@ static void recv_store_test(struct kunit *test)
 	drbd_uuid_store(&f->ids, &f->env, 1, got, 0, false);
 	KUNIT_EXPECT_EQ(test, f->view[2].bitmap[1], got->current_uuid);
 
+	/* A diskless node 2 must not seem to vouch for node 1. */
+	f->view[1].bitmap[2] = D;
+	f->view[2].bitmap[1] = UNKNOWN;
+	drbd_uuid_store(&f->ids, &f->env, 1, got, 0, false);
+	KUNIT_EXPECT_EQ(test, f->view[2].bitmap[1], UNKNOWN);
+
 	/* An 8.4 peer reports no other nodes and is always stable. */
 	got = packet(f, B, 1 | BIT_ULL(9));
 	got->flags = 0xffff;

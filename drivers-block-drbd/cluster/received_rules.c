@@ -115,10 +115,12 @@ static void note_finished_resyncs(const struct drbd_uuid_env *env, int from,
 
 		/*
 		 * Only a real UUID that becomes 0 means a finished resync. The
-		 * other node may have left the sender behind again since.
+		 * other node may have left the sender behind again since. If it
+		 * is diskless, it has no bitmap UUIDs, and no resync either.
 		 */
 		if (drbd_uuid_is_valid(view->bitmap[n]) && !got->bitmap[n] &&
 		    n != from && other->configured && other->uuids &&
+		    drbd_uuid_is_valid(other->uuids->bitmap[from]) &&
 		    !drbd_peer_is_past(other, got->current_uuid))
 			other->uuids->bitmap[from] = 0;
 	}
