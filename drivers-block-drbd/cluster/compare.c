@@ -265,7 +265,7 @@ static bool drbd_has_replaced(const struct drbd_peer_device *new,
 {
 	return old->state.disk == DRBD_D_DISKLESS && !old->state.quorum &&
 	       !old->state.susp_nod &&
-	       new->state.disk == DRBD_D_UP_TO_DATE &&
+	       new->state.disk >= DRBD_D_OUTDATED &&
 	       new->uuids_valid && old->uuids_valid &&
 	       !drbd_uuid_equal(new->uuids.current_uuid,
 				old->uuids.current_uuid) &&

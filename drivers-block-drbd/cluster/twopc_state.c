@@ -860,6 +860,12 @@ enum drbd_rv drbd_twopc_commit_local(struct drbd_resource *res,
 	if (drbd_twopc_is_connect(msg) &&
 	    (apply->initiator || apply->scope != DRBD_TWOPC_NOT_LOCAL))
 		drbd_handshake_prepare(res, peer);
+	/*
+	 * Only a node with quorum discounts those that leave. It may have lost
+	 * that unnoticed, since drbd_twopc_feed() has added them.
+	 */
+	if (READ_ONCE(res->st.s.old.members) & ~apply->members)
+		drbd_states_recalc(&res->st, "members");
 	drbd_change_begin(&chg, &res->st, flags);
 	if (apply->initiator)
 		chg.cause = res->cluster.own->cause;
