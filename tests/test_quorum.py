@@ -344,6 +344,31 @@ def test_deleted_volume_suspends_no_longer(cluster):
     finish(lab, resource)
 
 
+def test_restarted_disk_refuses_an_overtaken_primary(cluster):
+    """A disk that has left the new Primary stays Outdated when it comes up beside the old one, which is diskless."""
+    lab, resource, diskful = quorate_cluster(cluster, 4, [3], SUSPEND)
+    new, restarted, third, old = lab
+    resource.primary(old)
+    isolate(lab, resource, old)
+    new.wait_until(f"drbdadm primary {resource.name}")
+    restarted.sh(f"drbdadm down {resource.name}")
+    for other in new, third:
+        lab.cut(restarted.number, other.number)
+    restarted.sh(f"drbdadm up {resource.name}")
+    lab.heal(restarted.number, old.number)
+    old.sh(f"drbdadm connect {resource.name}:{restarted.name}")
+    state = f"drbdadm dstate {resource.name} | cut -d / -f 1"
+    restarted.wait_until(f"dmesg | grep -q 'has been overtaken' || {state} | grep -qx UpToDate")
+    assert restarted.run(f"{state} | grep -qx Outdated").rc == 0
+    resource.secondary(old)
+    for other in new, third:
+        lab.heal(restarted.number, other.number)
+    rejoin(lab, resource, old, [new, third])
+    all_up_to_date(resource, diskful)
+    resource.secondary(new)
+    finish(lab, resource)
+
+
 @pytest.mark.parametrize("through", ["tiebreaker", "voter"])
 def test_voter_returns_over_one_link(cluster, through):
     """A voter that was discounted connects to one node, and the cluster splits again. Only one side may keep quorum."""

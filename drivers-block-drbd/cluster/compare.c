@@ -259,19 +259,6 @@ void drbd_handshake_compare(struct drbd_peer_device *pd, bool attach,
 	drbd_handshake_handle_notices(pd, notices | r->notices);
 }
 
-/* Does the diskless @old only lack quorum, and is @new ahead of it? */
-static bool drbd_has_replaced(const struct drbd_peer_device *new,
-			      const struct drbd_peer_device *old)
-{
-	return old->state.disk == DRBD_D_DISKLESS && !old->state.quorum &&
-	       !old->state.susp_nod &&
-	       new->state.disk >= DRBD_D_OUTDATED &&
-	       new->uuids_valid && old->uuids_valid &&
-	       !drbd_uuid_equal(new->uuids.current_uuid,
-				old->uuids.current_uuid) &&
-	       drbd_peer_has_uuid(&new->uuids, old->uuids.current_uuid);
-}
-
 /*
  * Would connecting to @pd link a stale diskless Primary to newer disks? That
  * outdates them, and a resync from a stale disk could then give it quorum.
@@ -289,10 +276,10 @@ static bool drbd_joins_replaced_primary(struct drbd_peer_device *pd)
 		if (!other || drbd_pd_repl(other) == DRBD_R_OFF)
 			continue;
 		if (s->conn[c].old.peer_role == DRBD_ROLE_PRIMARY &&
-		    drbd_has_replaced(pd, other))
+		    !other->state.susp_nod && drbd_has_replaced(pd, other))
 			return true;
 		if (pd->state.role == DRBD_ROLE_PRIMARY &&
-		    drbd_has_replaced(other, pd))
+		    !pd->state.susp_nod && drbd_has_replaced(other, pd))
 			return true;
 	}
 	return false;

@@ -87,6 +87,8 @@ bool drbd_resync_uuid_is_late(struct drbd_peer_device *pd);
 bool drbd_resync_check_grow_source(struct drbd_peer_device *pd);
 void drbd_resync_start_direct(struct drbd_peer_device *pd, bool target,
 			      unsigned int ms);
+bool drbd_has_replaced(const struct drbd_peer_device *new,
+		       const struct drbd_peer_device *old);
 void drbd_abort_weak_resyncs(struct drbd_device *dev, u64 weak);
 int drbd_resync_after_begin(struct drbd_device *dev, s32 after);
 void drbd_resync_after_end(void);

@@ -529,6 +529,34 @@ static void drbd_resync_propose_start(struct drbd_peer_device *pd, bool target,
 				     DRBD_R_PAUSED_SYNC_S;
 }
 
+/* Does the diskless @old lack quorum, and is @new ahead of it? */
+bool drbd_has_replaced(const struct drbd_peer_device *new,
+		       const struct drbd_peer_device *old)
+{
+	return old->state.disk == DRBD_D_DISKLESS && !old->state.quorum &&
+	       new->state.disk >= DRBD_D_INCONSISTENT &&
+	       new->uuids_valid && old->uuids_valid &&
+	       !drbd_uuid_equal(new->uuids.current_uuid,
+				old->uuids.current_uuid) &&
+	       drbd_peer_has_uuid(&new->uuids, old->uuids.current_uuid);
+}
+
+/*
+ * Has the source @pd replaced a Primary neighbor? Without its newer data, this
+ * disk could give quorum back to that one.
+ */
+static bool drbd_source_is_successor(struct drbd_peer_device *pd,
+				     const struct drbd_uuid_env *env)
+{
+	u64 primaries = drbd_uuid_authoritative(env);
+	struct drbd_peer_device *primary;
+
+	if (!pd || hweight64(primaries) != 1)
+		return false;
+	primary = drbd_device_peer(pd->dev, __ffs64(primaries));
+	return primary && drbd_has_replaced(pd, primary);
+}
+
 /*
  * Abort resyncs from weak nodes, which don't get a Primary's writes: those in
  * the mask @weak and those that Primaries reported earlier. Any context.
@@ -549,7 +577,10 @@ void drbd_abort_weak_resyncs(struct drbd_device *dev, u64 weak)
 				       weak | drbd_uuid_reported_weak(&env));
 	d = drbd_states_dev(st, dev->volume);
 	for (c = 0; d >= 0 && c < st->s.nconn; c++) {
-		if (nodes & drbd_node_mask(st->s.conn[c].node_id))
+		int node = st->s.conn[c].node_id;
+
+		if (nodes & drbd_node_mask(node) &&
+		    !drbd_source_is_successor(drbd_device_peer(dev, node), &env))
 			drbd_state_pd(&st->s, d, c)->new.repl =
 				DRBD_R_ESTABLISHED;
 	}

@@ -281,7 +281,8 @@ static bool peer_raised_unseen(const struct rule_ctx *at)
  * bits left may have just become UpToDate. As DUnknown, it still counts as a
  * voter, or both partitions could consider themselves the last one with good
  * data. The same goes for any other Inconsistent peer without bits, which may
- * have another source, or be about to skip the initial sync.
+ * have another source, or be about to skip the initial sync. If it is finishing,
+ * our bits prove nothing: its P_PEERS_IN_SYNC may be lost too.
  */
 static void reset_lost_peer(const struct rule_ctx *at)
 {
@@ -302,7 +303,8 @@ static void reset_lost_peer(const struct rule_ctx *at)
 		rising = false;
 	}
 	if (pd->new.disk < DRBD_D_INCONSISTENT ||
-	    pd->new.disk > DRBD_D_UNKNOWN || (rising && !pd->oos_bits) ||
+	    pd->new.disk > DRBD_D_UNKNOWN ||
+	    (rising && (!pd->oos_bits || pd->finishing)) ||
 	    peer_raised_unseen(at))
 		pd->new.disk = DRBD_D_UNKNOWN;
 	if (pd->old.repl >= DRBD_R_ESTABLISHED)
