@@ -281,8 +281,7 @@ static bool peer_raised_unseen(const struct rule_ctx *at)
  * bits left may have just become UpToDate. As DUnknown, it still counts as a
  * voter, or both partitions could consider themselves the last one with good
  * data. The same goes for any other Inconsistent peer without bits, which may
- * have another source, or be about to skip the initial sync. If it is finishing,
- * our bits prove nothing: its P_PEERS_IN_SYNC may be lost too.
+ * have another source, or be about to skip the initial sync.
  */
 static void reset_lost_peer(const struct rule_ctx *at)
 {
@@ -302,6 +301,7 @@ static void reset_lost_peer(const struct rule_ctx *at)
 		pd->new.disk = DRBD_D_INCONSISTENT;
 		rising = false;
 	}
+	/* The P_PEERS_IN_SYNC of a finishing target may have been lost, too. */
 	if (pd->new.disk < DRBD_D_INCONSISTENT ||
 	    pd->new.disk > DRBD_D_UNKNOWN ||
 	    (rising && (!pd->oos_bits || pd->finishing)) ||
