@@ -443,8 +443,8 @@ bool drbd_data_worth_a_reconnect(struct drbd_device *dev)
 
 /*
  * A resync from a weak or unstable source leaves this disk Inconsistent. If the
- * Primary had no data, there is no better source, and that need not claim
- * another resync after the demotion. Returns it then, or DRBD_NO_NODE.
+ * Primary had no data, there is no better source, and its demotion may start no
+ * resync. Returns the old source then, or DRBD_NO_NODE.
  */
 static int drbd_source_to_resume(struct drbd_device *dev,
 				 const struct drbd_uuid_env *env)

@@ -301,10 +301,11 @@ static void reset_lost_peer(const struct rule_ctx *at)
 		pd->new.disk = DRBD_D_INCONSISTENT;
 		rising = false;
 	}
-	/* The P_PEERS_IN_SYNC of a finishing target may have been lost, too. */
+	/* If it has another source, its P_PEERS_IN_SYNC may be lost, too. */
+	if (rising && pd->finishing && pd->old.repl != DRBD_R_SYNC_SOURCE)
+		pd->new.disk = DRBD_D_UNKNOWN;
 	if (pd->new.disk < DRBD_D_INCONSISTENT ||
-	    pd->new.disk > DRBD_D_UNKNOWN ||
-	    (rising && (!pd->oos_bits || pd->finishing)) ||
+	    pd->new.disk > DRBD_D_UNKNOWN || (rising && !pd->oos_bits) ||
 	    peer_raised_unseen(at))
 		pd->new.disk = DRBD_D_UNKNOWN;
 	if (pd->old.repl >= DRBD_R_ESTABLISHED)
