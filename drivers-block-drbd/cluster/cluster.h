@@ -308,6 +308,8 @@ void drbd_reconcile_delay_promotion(struct drbd_connection *conn);
 int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag);
 void drbd_ping_weak_primaries(struct drbd_connection *conn, u64 weak);
 void drbd_note_skipped_uuid(struct drbd_peer_device *pd, u64 last);
+bool drbd_ping_weak_voters(struct drbd_device *dev, u64 weak);
+bool drbd_must_meet_disk_first(struct drbd_peer_device *pd);
 
 /* uuid.c */
 bool drbd_uuid_revise_claim(struct drbd_peer_device *pd);
@@ -320,7 +322,6 @@ void drbd_forget_outdated_peers(struct drbd_device *dev, u64 nodes);
 void drbd_handshake_applied(struct drbd_resource *res);
 bool drbd_peer_uuids_expected(struct drbd_connection *conn, bool *connecting);
 void drbd_uuids_reevaluate_state(struct drbd_peer_device *pd, bool exposed);
-bool drbd_must_meet_disk_first(struct drbd_peer_device *pd);
 bool drbd_uuid_comparison_missed(struct drbd_peer_device *pd,
 				 enum drbd_repl repl);
 void drbd_outdate_older_disk(struct drbd_peer_device *pd);

@@ -278,7 +278,6 @@ static bool drbd_target_may_have_finished(struct drbd_peer_device *pd)
 	return dev->res->st.s.old.role == DRBD_ROLE_PRIMARY &&
 	       pd->state.peer == DRBD_ROLE_SECONDARY &&
 	       pd->state.conn != DRBD_R_SYNC_TARGET &&
-	       pd->uuids.flags & DRBD_UUID_FLAG_SYNC_TARGET &&
 	       drbd_pd_state(pd)->new.disk == DRBD_D_INCONSISTENT &&
 	       !(dev->outlived & drbd_node_mask(pd->conn->node_id));
 }

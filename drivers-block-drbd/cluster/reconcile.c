@@ -645,3 +645,79 @@ void drbd_note_skipped_uuid(struct drbd_peer_device *pd, u64 last)
 	    drbd_peer_has_uuid(&pd->uuids, last))
 		dev->md_dirty |= drbd_uuid_push_history(ids, last);
 }
+
+/*
+ * A diskless Primary starts a generation without the @weak nodes. If these have
+ * most of the disks, it may rely on the votes that they give us. So they have
+ * to see the new UUID before a write completes, or they could make up a quorum
+ * with a stale disk. Returns false if we have lost quorum meanwhile.
+ */
+bool drbd_ping_weak_voters(struct drbd_device *dev, u64 weak)
+{
+	struct drbd_states *st = &dev->res->st;
+	u64 disks = drbd_node_mask(dev->res->node_id);
+	const struct drbd_state_dev *sd;
+	struct drbd_connection *conn;
+	int n;
+
+	scoped_guard(spinlock_irq, &st->lock) {
+		sd = drbd_req_state(dev);
+		if (!st->s.quorum_on || !sd || !sd->old.have_quorum)
+			return true;
+		for (n = 0; n < DRBD_NODES; n++) {
+			if (sd->slot_flags[n] & DRBD_MDF_HAVE_BITMAP)
+				disks |= drbd_node_mask(n);
+		}
+	}
+	if (2 * hweight64(disks & weak) <= hweight64(disks))
+		return true;
+	drbd_for_each_connection(dev->res, conn) {
+		if (disks & weak & drbd_node_mask(conn->node_id))
+			drbd_ping_peer(conn);
+	}
+	guard(spinlock_irq)(&st->lock);
+	sd = drbd_req_state(dev);
+	return !sd || sd->old.have_quorum;
+}
+
+/*
+ * Connecting to a diskless Primary makes our Outdated disk UpToDate. But after
+ * a reboot, marked blocks may have been lost with the write cache, and with
+ * protocol A, completed writes may never have arrived. Returns true if one of
+ * that Primary's disks must resync them first. The Primary cannot tell whether
+ * one has, so drbd_peer_lagged() admits any Outdated disk.
+ */
+bool drbd_must_meet_disk_first(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_uuid_env env;
+	bool lacks = false;
+	int n;
+
+	/* Before 119, the two disks may never agree on the source. */
+	if (pd->conn->link.version < 119)
+		return false;
+	guard(spinlock_irq)(&dev->res->st.lock);
+	drbd_volume_uuid_env(dev, &env);
+	if (env.disk != DRBD_D_OUTDATED || !pd->uuids_valid ||
+	    pd->state.role != DRBD_ROLE_PRIMARY ||
+	    pd->state.disk != DRBD_D_DISKLESS ||
+	    !drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.current_uuid))
+		return false;
+	for (n = 0; n < DRBD_NODES; n++) {
+		struct drbd_peer_device *other = drbd_device_peer(dev, n);
+
+		if (pd->uuids.node_mask & drbd_node_mask(n))
+			continue;
+		if (env.peer[n].disk == DRBD_D_UP_TO_DATE)
+			return false;
+		if (drbd_uuid_connected(&env.peer[n]))
+			continue;
+		/* We may have met the Primary before the disk was attached. */
+		if (!pd->conn->connects || (other && !other->conn->connects))
+			lacks |= drbd_oos_from_writes(dev, n);
+		if (other && pd->conn->conf.wire_protocol == DRBD_PROTOCOL_A)
+			lacks = true;
+	}
+	return lacks;
+}

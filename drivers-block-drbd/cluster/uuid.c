@@ -264,6 +264,10 @@ static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 		spin_unlock_irq(&st->lock);
 	}
 	drbd_send_uuids_to_nodes(dev, r.tell);
+	/* A forced demotion, and the comparison after it, can precede @uuid. */
+	if (!r.views_only &&
+	    env.peer[pd->conn->node_id].role != DRBD_ROLE_PRIMARY)
+		drbd_resync_compare_again(dev, weak);
 }
 
 /* Does this Primary write without a disk that is not among the @weak ones? */
@@ -642,8 +646,14 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 		return -EAGAIN;
 	if (todo & DRBD_RECV_ABORT_WEAK)
 		drbd_abort_weak_resyncs(dev, weak);
-	if (todo & DRBD_RECV_NEW_CURRENT)
+	if (todo & DRBD_RECV_NEW_CURRENT) {
+		/* Do not store a UUID that is bound to stay unused. */
+		if (!drbd_ping_weak_voters(dev, weak))
+			return -EAGAIN;
 		drbd_adopt_new_current_uuid(pd, uuid, weak, last);
+		if (!drbd_ping_weak_voters(dev, weak))
+			return -EAGAIN;
+	}
 	if (todo & DRBD_RECV_OUTDATE && !drbd_third_node_promotes(pd->conn))
 		drbd_outdate_if_behind(dev);
 	if (todo & DRBD_RECV_EXPOSE) {
@@ -759,6 +769,7 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 	struct drbd_uuid_recv_ctx ctx = { .last = pd->uuids.current_uuid };
 	struct drbd_uuid_env env;
 	struct drbd_state_pd *sp;
+	enum drbd_repl repl;
 	unsigned int todo;
 	bool unconfirmed;
 
@@ -793,7 +804,10 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 		return 0;
 	if (got->flags & DRBD_UUID_FLAG_NEW_DATAGEN)
 		drbd_uuid_announced(&dev->uuids, &env, node, got->current_uuid);
-	if (!connecting && drbd_primary_replaced(pd, sp->old.repl))
+	/* A target whose UUID changes has found another source. */
+	repl = drbd_uuid_equal(ctx.last, got->current_uuid) ?
+	       sp->old.repl : DRBD_R_ESTABLISHED;
+	if (!connecting && drbd_primary_replaced(pd, repl))
 		return DRBD_RECV_FORK;
 	/*
 	 * The peer may have got our current UUID from a third node. It misses
@@ -983,48 +997,6 @@ static bool drbd_recheck_suffices(struct drbd_peer_device *pd,
 	       drbd_follow_same_primary(env, node, DRBD_D_DISKLESS) &&
 	       !(missed & drbd_node_mask(node)) &&
 	       !drbd_net_ops->missed_write(dev, node);
-}
-
-/*
- * Connecting to a diskless Primary makes our Outdated disk UpToDate. But after
- * a reboot, marked blocks may have been lost with the write cache, and with
- * protocol A, completed writes may never have arrived. Returns true if one of
- * that Primary's disks must resync them first. The Primary cannot tell whether
- * one has, so drbd_peer_lagged() admits any Outdated disk.
- */
-bool drbd_must_meet_disk_first(struct drbd_peer_device *pd)
-{
-	struct drbd_device *dev = pd->dev;
-	struct drbd_uuid_env env;
-	bool lacks = false;
-	int n;
-
-	/* Before 119, the two disks may never agree on the source. */
-	if (pd->conn->link.version < 119)
-		return false;
-	guard(spinlock_irq)(&dev->res->st.lock);
-	drbd_volume_uuid_env(dev, &env);
-	if (env.disk != DRBD_D_OUTDATED || !pd->uuids_valid ||
-	    pd->state.role != DRBD_ROLE_PRIMARY ||
-	    pd->state.disk != DRBD_D_DISKLESS ||
-	    !drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.current_uuid))
-		return false;
-	for (n = 0; n < DRBD_NODES; n++) {
-		struct drbd_peer_device *other = drbd_device_peer(dev, n);
-
-		if (drbd_peer_weak_nodes(pd) & drbd_node_mask(n))
-			continue;
-		if (env.peer[n].disk == DRBD_D_UP_TO_DATE)
-			return false;
-		if (drbd_uuid_connected(&env.peer[n]))
-			continue;
-		/* We may have met the Primary before the disk was attached. */
-		if (!pd->conn->connects || (other && !other->conn->connects))
-			lacks |= drbd_oos_from_writes(dev, n);
-		if (other && pd->conn->conf.wire_protocol == DRBD_PROTOCOL_A)
-			lacks = true;
-	}
-	return lacks;
 }
 
 /*

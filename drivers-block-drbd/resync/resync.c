@@ -29,6 +29,21 @@ static void drbd_resync_queue_compare(struct drbd_peer_device *pd)
 	drbd_resync_kick(pd, 0);
 }
 
+/* Repeat the comparison of UUIDs with @nodes, unless there is a Primary. */
+void drbd_resync_compare_again(struct drbd_device *dev, u64 nodes)
+{
+	int n;
+
+	guard(spinlock_irq)(&dev->res->st.lock);
+	for (n = 0; n < DRBD_NODES; n++) {
+		struct drbd_peer_device *pd = drbd_device_peer(dev, n);
+
+		if (pd && nodes & drbd_node_mask(n) &&
+		    drbd_pd_repl(pd) == DRBD_R_ESTABLISHED)
+			drbd_resync_queue_compare(pd);
+	}
+}
+
 static const struct drbd_io_ops drbd_resync_io_ops = {
 	.dagtag_advanced	= drbd_resync_dagtag,
 	.overwritten		= drbd_rs_overwritten,

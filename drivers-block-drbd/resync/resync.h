@@ -47,6 +47,7 @@ void drbd_resync_effect_deferred(struct drbd_peer_device *pd,
 				 const struct drbd_effect *e);
 void drbd_resync_state_sent(struct drbd_peer_device *pd, enum drbd_repl repl);
 void drbd_prepare_got_stable(struct drbd_peer_device *pd);
+void drbd_resync_compare_again(struct drbd_device *dev, u64 nodes);
 void drbd_resync_both_up_to_date(struct drbd_device *dev, int node, bool anew);
 void drbd_resync_identify_target(struct drbd_peer_device *pd);
 bool drbd_resync_negotiate_replication(struct drbd_peer_device *pd);
