@@ -643,22 +643,6 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 	return result == DRBD_EXPOSED_RELABEL;
 }
 
-/* Has the peer rebooted with unflushed writes, and no new UUID tells so? */
-static bool drbd_peer_lost_cache(struct drbd_peer_device *pd)
-{
-	struct drbd_device *dev = pd->dev;
-	int node = pd->conn->node_id;
-	u64 uuid = dev->unflushed[node];
-
-	if (!uuid || !drbd_uuid_equal(uuid, dev->uuids.exposed))
-		return false;
-	/* Only its first connection shows that, even one without the disk. */
-	if (!(pd->uuids.flags & DRBD_UUID_FLAG_RECONNECT))
-		dev->cache_lost |= drbd_node_mask(node);
-	return dev->cache_lost & drbd_node_mask(node) &&
-	       drbd_uuid_equal(uuid, pd->uuids.current_uuid);
-}
-
 /*
  * A Primary without a good disk must not use one that lacks completed writes.
  * Wait until another disk has outdated that one, or for the demotion.

@@ -311,6 +311,7 @@ void drbd_outgoing_stop(struct drbd_connection *conn);
 bool drbd_peer_data_is_new(struct drbd_peer_device *pd, enum drbd_disk last);
 bool drbd_flushed_disk_absent(struct drbd_device *dev, int node);
 void drbd_note_lost_writes(struct drbd_resource *res, int node);
+bool drbd_peer_lost_cache(struct drbd_peer_device *pd);
 void drbd_outgoing_lost(struct drbd_connection *conn);
 bool drbd_sender_queue(struct drbd_connection *conn,
 		       struct drbd_send_work *job);
