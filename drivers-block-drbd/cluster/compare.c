@@ -437,6 +437,32 @@ static bool drbd_split_brain_reconnects(struct drbd_peer_device *pd,
 	       pd->uuids.flags & DRBD_UUID_FLAG_STABLE;
 }
 
+/* Would a handshake show that our generation is unused, and revert it? */
+static bool drbd_connect_reverts(struct drbd_handshake *h)
+{
+	struct drbd_handshake_result r;
+
+	h->c.connecting = true;
+	drbd_uuid_handshake(h, &r);
+	h->c.connecting = false;
+	return r.d.fix == DRBD_FIX_REVERT_SELF;
+}
+
+/*
+ * Has our good disk followed a new Primary since it sent the UUIDs in @h, and
+ * that of the peer has not? A resync by those UUIDs would undo its writes.
+ */
+static bool drbd_answer_overtaken(struct drbd_peer_device *pd,
+				  const struct drbd_handshake *h)
+{
+	u64 uuid = pd->dev->uuids.current_uuid;
+
+	return drbd_req_disk(pd->dev) == DRBD_D_UP_TO_DATE &&
+	       h->peer_disk < DRBD_D_UP_TO_DATE &&
+	       !drbd_uuid_equal(h->c.self, uuid) &&
+	       !drbd_peer_has_uuid(&pd->uuids, uuid);
+}
+
 /* Fill in @h and @r. Returns false if the UUIDs cannot be compared now. */
 static bool drbd_compare_decide(struct drbd_peer_device *pd,
 				enum drbd_compare_kind kind,
@@ -466,6 +492,15 @@ static bool drbd_compare_decide(struct drbd_peer_device *pd,
 	    sp->old.repl == DRBD_R_ESTABLISHED &&
 	    !drbd_strategy_determined(r->d.strategy))
 		r->reconnect = true;
+	if (kind == DRBD_COMPARE_DISKLESS_PRIMARY &&
+	    h->role == DRBD_ROLE_SECONDARY && h->disk == DRBD_D_OUTDATED &&
+	    sp->old.repl == DRBD_R_ESTABLISHED &&
+	    !drbd_strategy_determined(r->d.strategy) && drbd_connect_reverts(h))
+		r->reconnect = true;
+	if (r->repl == DRBD_R_WF_BITMAP_T && drbd_answer_overtaken(pd, h)) {
+		r->reconnect = true;
+		r->repl = DRBD_R_OFF;
+	}
 	if (r->reconnect)
 		drbd_warn(pd, "cannot agree on a resync; reconnecting\n");
 	if (r->repl != DRBD_R_OFF && drbd_ov_can_abort(pd)) {

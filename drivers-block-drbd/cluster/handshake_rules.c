@@ -108,6 +108,7 @@ static bool plan_missed_uuid(const struct drbd_handshake *h,
 			     struct drbd_bitmap_todo *todo)
 {
 	const struct drbd_uuid_compare_input *c = &h->c;
+	const struct drbd_uuid_slot *slot = &c->ids->slots[c->peer];
 	/* With equal UUIDs, the target has sent that of another source. */
 	bool equal = drbd_uuid_equal(c->self, c->view->current_uuid);
 	u64 uuid = equal ? c->view->bitmap[c->ids->self] : c->view->current_uuid;
@@ -132,6 +133,10 @@ static bool plan_missed_uuid(const struct drbd_handshake *h,
 	if ((!equal && d->rule != DRBD_RULE_HISTORY_SELF) ||
 	    drbd_uuid_unset(uuid) || !bitmap_covers(h, uuid))
 		return false;
+	/* Keep the slot empty, so that this disk can still revert. */
+	if (h->disk == DRBD_D_OUTDATED && !slot->uuid &&
+	    drbd_uuid_equal(uuid, slot->confirmed))
+		return true;
 	todo->slot_uuid = uuid;
 	return true;
 }

@@ -87,6 +87,12 @@ static u64 drbd_overtaken_nodes(struct drbd_resource *res)
 		if (drbd_req_disk(dev) >= DRBD_D_OUTDATED &&
 		    hweight64(disks) == 1 && ids->slots[__ffs64(disks)].uuid)
 			nodes |= disks;
+		/* Diskless nodes cannot tell which Primary is the later one. */
+		if (drbd_req_disk(dev) == DRBD_D_OUTDATED &&
+		    res->cluster.last_primaries &&
+		    !drbd_state_has_good_data(s, drbd_states_dev(&res->st, volume),
+					      DRBD_NEW))
+			nodes = ~0ULL;
 	}
 	for (c = 0; c < s->nconn; c++) {
 		if (s->conn[c].new.cstate == DRBD_C_CONNECTED)
