@@ -55,6 +55,25 @@ bool drbd_has_second_primary(const struct drbd_connection *conn)
 	return false;
 }
 
+/* Has a node that is to resync our disk left the disk of @pd behind? */
+static bool drbd_behind_our_source(const struct drbd_peer_device *pd,
+				   const struct drbd_uuid_env *env)
+{
+	u64 uuid = pd->uuids.current_uuid;
+	int n;
+
+	for (n = 0; !drbd_uuid_unset(uuid) && n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *peer = &env->peer[n];
+
+		if ((peer->repl == DRBD_R_WF_BITMAP_T ||
+		     drbd_repl_is_target(peer->repl)) && peer->uuids &&
+		    !drbd_uuid_equal(peer->uuids->current_uuid, uuid) &&
+		    drbd_uuid_equal(peer->uuids->bitmap[pd->conn->node_id], uuid))
+			return true;
+	}
+	return false;
+}
+
 static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 					struct drbd_handshake *h)
 {
@@ -141,6 +160,7 @@ static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 	h->csums = env.csums;
 	h->two_disks = drbd_uuid_other_disks(&dev->uuids, &env) ==
 		       drbd_node_mask(conn->node_id);
+	h->peer_behind_source = drbd_behind_our_source(pd, &env);
 	drbd_add_last_peer_uuids(dev, &env);
 	h->peer_left_behind = drbd_uuid_left_behind(&env, conn->node_id,
 						    pd->uuids.current_uuid);

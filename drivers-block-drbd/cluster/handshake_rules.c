@@ -563,8 +563,11 @@ static bool would_vote_for_stale_peer(const struct drbd_handshake *h,
 	/* In an attach, the peer has our vote already, until we reconnect. */
 	bool decisive = h->attach ? h->stable && !primary_attaches :
 		h->c.connecting && !h->sb.quorate && !h->sb.peer_quorate;
+	/* Until our resync is running, the UUIDs that we send do not show it. */
+	bool hidden = h->peer_behind_source && h->c.connecting &&
+		      !h->sb.peer_quorate;
 
-	return h->peer_left_behind && h->sb.quorum && decisive &&
+	return ((h->peer_left_behind && decisive) || hidden) && h->sb.quorum &&
 	       (follows || stale) && h->peer_disk > DRBD_D_OUTDATED &&
 	       !(h->c.flags & DRBD_UUID_FLAG_DISCARD_MY_DATA);
 }

@@ -74,9 +74,16 @@ static bool drbd_reconcile_notify_volume(struct drbd_peer_device *pd,
 		if (env.role != DRBD_ROLE_PRIMARY)
 			drbd_send_uuids(pd, 0);
 	}
-	if (owed)
-		drbd_send_current_uuid(pd, current_uuid, weak);
-	return owed;
+	if (!owed)
+		return false;
+	/* Older UUIDs must not follow newer ones. */
+	guard(mutex)(&pd->state_mutex);
+	scoped_guard(spinlock_irq, &res->st.lock) {
+		if (!drbd_uuid_equal(pd->dev->uuids.current_uuid, current_uuid))
+			return true;
+	}
+	drbd_send_current_uuid(pd, current_uuid, weak);
+	return true;
 }
 
 /*

@@ -437,14 +437,16 @@ static void drbd_twopc_late_commit(struct drbd_connection *conn,
 				   const struct drbd_twopc_msg *commit)
 {
 	struct drbd_resource *res = conn->res;
-	struct drbd_twopc_msg *msg = &res->cluster.tp.forgotten;
+	struct drbd_twopc *tp = &res->cluster.tp;
+	bool attach = commit->tid == tp->forgotten_attach.tid;
+	struct drbd_twopc_msg *msg =
+		attach ? &tp->forgotten_attach : &tp->forgotten;
 
 	if (!msg->tid || msg->tid != commit->tid ||
 	    msg->initiator != commit->initiator)
 		return;
 	msg->tid = 0;
-	if (msg->initiator == conn->node_id &&
-	    FIELD_GET(DRBD_STATE_DISK, msg->value) == DRBD_D_NEGOTIATING)
+	if (attach && msg->initiator == conn->node_id)
 		drbd_reconnect(conn, "attach was committed too late");
 	guard(spinlock_irq)(&res->st.lock);
 	drbd_cluster_queue_empty_twopc(res);
@@ -836,7 +838,11 @@ static bool drbd_twopc_extend_wait(struct drbd_resource *res)
 		return false;
 	if (!(tp->parents & tp->awaited) ||
 	    (!tp->msg.resize && mask != DRBD_STATE_ROLE)) {
-		tp->forgotten = tp->msg;
+		if (FIELD_GET(DRBD_STATE_DISK, tp->msg.value) ==
+		    DRBD_D_NEGOTIATING)
+			tp->forgotten_attach = tp->msg;
+		else
+			tp->forgotten = tp->msg;
 		return false;
 	}
 	tp->awaited = 0;

@@ -138,6 +138,8 @@ struct drbd_twopc {
 	unsigned int next_done;	/* index of the oldest in @done */
 	/* last PREPARE that timed out after our YES; tid 0 if none */
 	struct drbd_twopc_msg forgotten;
+	/* likewise for an attach, which no other transaction makes up for */
+	struct drbd_twopc_msg forgotten_attach;
 	/* stage; the following members are only valid if it is not idle */
 	enum drbd_twopc_state state;
 	/* PREPARE, with nodes_to_reach as this node has sent it */
