@@ -782,7 +782,7 @@ static bool may_have_failed_over(const struct drbd_handshake *h)
  * An Inconsistent disk with an unused UUID would make the good disks its paused
  * targets for ever. It yields to them, unless this node may have voted for
  * writes in a later generation: they would make up a quorum without those.
- * Such writes take a third disk.
+ * Such writes take a third disk, and a peer with quorum does not need our vote.
  */
 static bool inconsistent_disk_yields(const struct drbd_handshake *h)
 {
@@ -797,7 +797,7 @@ static bool inconsistent_disk_yields(const struct drbd_handshake *h)
 	if (h->has_data && (h->role == DRBD_ROLE_PRIMARY ||
 			    h->peer_role != DRBD_ROLE_PRIMARY))
 		return false;
-	if (!h->sb.quorum || h->peer_included)
+	if (!h->sb.quorum || h->peer_included || h->sb.peer_quorate)
 		return true;
 	for (n = 0; n < DRBD_NODES; n++) {
 		if (n != ids->self && n != h->c.peer &&
@@ -885,6 +885,20 @@ static bool attach_needs_reconnect(const struct drbd_handshake *h,
 	       (h->sb.quorum || h->stonith || h->disk == DRBD_D_INCONSISTENT);
 }
 
+/*
+ * Will our Inconsistent disk yield once the peer has quorum? Connecting before
+ * that would only make the good disk Inconsistent too.
+ */
+static bool inconsistent_disk_yields_later(const struct drbd_handshake *h)
+{
+	const struct drbd_uuid_slot *slot = &h->c.ids->slots[h->c.peer];
+
+	return h->disk == DRBD_D_INCONSISTENT && !h->is_target && !h->has_data &&
+	       h->peer_disk > DRBD_D_OUTDATED && !h->sb.always &&
+	       !inconsistent_disk_yields(h) && !slot->uuid && slot->confirmed &&
+	       drbd_uuid_equal(slot->confirmed, h->c.view->current_uuid);
+}
+
 /* Would this resync keep a disk from reverting, if it started now? */
 static bool revert_comes_first(const struct drbd_handshake *h,
 			       const struct drbd_uuid_decision *d)
@@ -894,6 +908,9 @@ static bool revert_comes_first(const struct drbd_handshake *h,
 	if (!c->connecting || h->dry_run || h->role != DRBD_ROLE_SECONDARY ||
 	    (c->flags | c->view->flags) & DRBD_UUID_FLAG_DISCARD_MY_DATA)
 		return false;
+	if (drbd_strategy_is_source(d->strategy) &&
+	    inconsistent_disk_yields_later(h))
+		return true;
 	/* A sync target does not show its own UUID until it has finished. */
 	if (drbd_strategy_is_source(d->strategy))
 		return c->view->flags & DRBD_UUID_FLAG_SYNC_TARGET &&

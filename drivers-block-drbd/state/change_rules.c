@@ -887,10 +887,13 @@ static void set_replication(const struct rule_ctx *at)
 	/*
 	 * Replicate to all peers on promotion. A sync target sends no
 	 * P_FLUSH_REQUESTS to a Secondary, so it may be UpToDate by now, and
-	 * its P_TWOPC_YES may have overtaken its P_ENABLE_REPLICATION.
+	 * its P_TWOPC_YES may have overtaken its P_ENABLE_REPLICATION. Nor
+	 * does it wait for a Primary that reaches no good disk.
 	 */
-	if (connected && at->s->old.role != DRBD_ROLE_PRIMARY &&
-	    at->s->new.role == DRBD_ROLE_PRIMARY) {
+	if (connected && at->s->new.role == DRBD_ROLE_PRIMARY &&
+	    (at->s->old.role != DRBD_ROLE_PRIMARY ||
+	     (!drbd_state_has_good_data(at->s, at->d, DRBD_OLD) &&
+	      drbd_state_has_good_data(at->s, at->d, DRBD_NEW)))) {
 		pd->new.replication = true;
 		pd->new.replication_early |= pd->new.repl == DRBD_R_WF_BITMAP_S;
 	}
