@@ -352,7 +352,7 @@ static void drbd_state_compute_quorum(struct drbd_states *st, unsigned int d,
 		node->bitmap = sp->bitmap;
 		node->tiebreaker = !pd || pd->conf.peer_tiebreaker;
 		node->remote_read = st->s.conn[c].new.allow_remote_read;
-		/* A far node that gets the writes has the current UUID there. */
+		/* It gets the writes of a Primary if that is the current UUID. */
 		node->left_behind = pd && dev->uuids.slots[id].uuid &&
 				    !drbd_uuid_equal(dev->uuids.slots[id].uuid,
 						     dev->uuids.current_uuid);

@@ -563,7 +563,7 @@ static bool would_vote_for_stale_peer(const struct drbd_handshake *h,
 	/* In an attach, the peer has our vote already, until we reconnect. */
 	bool decisive = h->attach ? h->stable && !primary_attaches :
 		h->c.connecting && !h->sb.quorate && !h->sb.peer_quorate;
-	/* Until our resync is running, the UUIDs that we send do not show it. */
+	/* Our UUIDs do not show that to the peer before the resync starts. */
 	bool hidden = h->peer_behind_source && h->c.connecting &&
 		      !h->sb.peer_quorate;
 
@@ -887,7 +887,7 @@ static bool attach_needs_reconnect(const struct drbd_handshake *h,
 
 /*
  * Will our Inconsistent disk yield once the peer has quorum? Connecting before
- * that would only make the good disk Inconsistent too.
+ * that would only make the good disk Inconsistent too, so there is no timeout.
  */
 static bool inconsistent_disk_yields_later(const struct drbd_handshake *h)
 {

@@ -654,13 +654,14 @@ void drbd_note_skipped_uuid(struct drbd_peer_device *pd, u64 last)
 }
 
 /*
- * A diskless Primary starts a generation without the @weak nodes. If these have
- * most of the disks, it may rely on the votes that they give us. So they have
- * to see the new UUID before a write completes, or they could make up a quorum
- * with a stale disk. Returns false if we have lost quorum meanwhile.
+ * The diskless Primary @pd starts a generation without the @weak nodes. If these
+ * have most of the disks, it may rely on the votes that they give us. One that
+ * misses the new UUID could make up a quorum with a stale disk, so check that
+ * the links to them work. Returns false if we have lost quorum meanwhile.
  */
-bool drbd_ping_weak_voters(struct drbd_device *dev, u64 weak)
+bool drbd_ping_weak_voters(struct drbd_peer_device *pd, u64 weak)
 {
+	struct drbd_device *dev = pd->dev;
 	struct drbd_states *st = &dev->res->st;
 	u64 disks = drbd_node_mask(dev->res->node_id);
 	const struct drbd_state_dev *sd;
@@ -679,7 +680,8 @@ bool drbd_ping_weak_voters(struct drbd_device *dev, u64 weak)
 	if (2 * hweight64(disks & weak) <= hweight64(disks))
 		return true;
 	drbd_for_each_connection(dev->res, conn) {
-		if (disks & weak & drbd_node_mask(conn->node_id))
+		if (conn != pd->conn &&
+		    disks & weak & drbd_node_mask(conn->node_id))
 			drbd_ping_peer(conn);
 	}
 	guard(spinlock_irq)(&st->lock);

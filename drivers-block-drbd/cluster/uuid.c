@@ -370,7 +370,7 @@ drbd_trust_peers_again(struct drbd_peer_device *pd, bool exposed)
 		else if (pd->conf.bitmap && pd->state.disk < DRBD_D_UP_TO_DATE &&
 			 pd->state.role == DRBD_ROLE_SECONDARY)
 			stale |= drbd_node_mask(n);
-		/* It has yet to report follow_diskless_primary(). */
+		/* The connect may have changed what it last reported. */
 		disk = pd->state.conn < DRBD_R_ESTABLISHED &&
 		       env.role == DRBD_ROLE_PRIMARY ? env.peer[n].disk :
 						       pd->state.disk;
@@ -648,10 +648,10 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 		drbd_abort_weak_resyncs(dev, weak);
 	if (todo & DRBD_RECV_NEW_CURRENT) {
 		/* Do not store a UUID that is bound to stay unused. */
-		if (!drbd_ping_weak_voters(dev, weak))
+		if (!drbd_ping_weak_voters(pd, weak))
 			return -EAGAIN;
 		drbd_adopt_new_current_uuid(pd, uuid, weak, last);
-		if (!drbd_ping_weak_voters(dev, weak))
+		if (!drbd_ping_weak_voters(pd, weak))
 			return -EAGAIN;
 	}
 	if (todo & DRBD_RECV_OUTDATE && !drbd_third_node_promotes(pd->conn))
