@@ -1254,8 +1254,9 @@ void drbd_req_state_changed(struct drbd_resource *res)
 	res->data_peers = drbd_data_peers(&res->st.s);
 	rcu_read_lock();
 	drbd_for_each_connection_rcu(res, i, conn) {
-		/* I/O can resume before drbd_outgoing_lost() has run. */
-		if (conn->out.walk == DRBD_REQ_EV_SUSPEND_CANCEL)
+		/* Handshakes and I/O do not wait for drbd_outgoing_lost(). */
+		if (conn->out.walk == DRBD_REQ_EV_SUSPEND_CANCEL ||
+		    drbd_state_conn_closing(&res->st.s, i))
 			drbd_note_lost_writes(res, i);
 		if (conn->out.walk)
 			drbd_req_walk(res, conn->out.walk, i);

@@ -1050,21 +1050,17 @@ static void drbd_note_lagging_peer(struct drbd_resource *res, int node)
 	}
 }
 
-/* Was the disk of @pd last known to be of an older generation than ours? */
+/* Is the disk of @pd known to be of an older generation than we expose? */
 static bool drbd_disk_is_older(struct drbd_peer_device *pd)
 {
 	const struct drbd_device *dev = pd->dev;
-	u64 peer = drbd_node_mask(pd->conn->node_id);
-	bool absent = drbd_pd_repl(pd) == DRBD_R_OFF;
-	bool left = drbd_uuid_equal(dev->exposed.newest, dev->uuids.exposed) &&
-		    !(dev->exposed.newest_nodes & peer);
 
-	if (pd->state.disk < DRBD_D_OUTDATED)
-		return absent || left;
-	/* What it reports in a handshake may be from a resync just now. */
-	if (absent && left && pd->state.conn < DRBD_R_ESTABLISHED)
-		return true;
-	return !drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.exposed);
+	if (pd->state.disk >= DRBD_D_OUTDATED)
+		return !drbd_uuid_equal(pd->uuids.current_uuid,
+					dev->uuids.exposed);
+	return drbd_pd_repl(pd) == DRBD_R_OFF ||
+	       (drbd_uuid_equal(dev->exposed.newest, dev->uuids.exposed) &&
+		!(dev->exposed.newest_nodes & drbd_node_mask(pd->conn->node_id)));
 }
 
 /*
@@ -1164,21 +1160,10 @@ void drbd_note_lost_writes(struct drbd_resource *res, int node)
 /* Has the peer rebooted with unflushed writes, and no new UUID tells so? */
 bool drbd_peer_lost_cache(struct drbd_peer_device *pd)
 {
-	const struct drbd_state_vector *s = &pd->dev->res->st.s;
 	struct drbd_device *dev = pd->dev;
 	int node = pd->conn->node_id;
-	unsigned int c;
-	u64 uuid;
+	u64 uuid = dev->unflushed[node];
 
-	/* This handshake may have overtaken drbd_outgoing_lost(). */
-	for (c = 0; c < s->nconn; c++) {
-		enum drbd_cstate cstate = s->conn[c].old.cstate;
-
-		if (cstate == DRBD_C_DISCONNECTING ||
-		    (cstate >= DRBD_C_TIMEOUT && cstate <= DRBD_C_TEAR_DOWN))
-			drbd_note_lost_writes(dev->res, s->conn[c].node_id);
-	}
-	uuid = dev->unflushed[node];
 	if (!uuid || !drbd_uuid_equal(uuid, dev->uuids.exposed))
 		return false;
 	/* Only its first connection shows that, even one without the disk. */

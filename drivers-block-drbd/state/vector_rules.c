@@ -976,6 +976,22 @@ u64 drbd_state_stale_peers(const struct drbd_state_vector *s, unsigned int d)
 	return ~good;
 }
 
+/* Is the connection to @node being torn down, by the committed state? */
+bool drbd_state_conn_closing(const struct drbd_state_vector *s, int node)
+{
+	unsigned int c;
+
+	for (c = 0; c < s->nconn; c++) {
+		enum drbd_cstate cstate = s->conn[c].old.cstate;
+
+		if (s->conn[c].node_id == node)
+			return cstate == DRBD_C_DISCONNECTING ||
+			       (cstate >= DRBD_C_TIMEOUT &&
+				cstate <= DRBD_C_TEAR_DOWN);
+	}
+	return false;
+}
+
 /*
  * Mask of the peers whose UUIDs were compared after the last Primary went away,
  * according to the committed state. The P_PEER_ACK of a write that was held

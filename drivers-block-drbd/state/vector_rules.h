@@ -415,6 +415,7 @@ bool drbd_state_resync_rolls_back(const struct drbd_state_vector *s,
 bool drbd_state_peer_superseded(const struct drbd_state_vector *s,
 				unsigned int d, unsigned int c);
 u64 drbd_state_stale_peers(const struct drbd_state_vector *s, unsigned int d);
+bool drbd_state_conn_closing(const struct drbd_state_vector *s, int node);
 u64 drbd_state_compared_peers(const struct drbd_state_vector *s,
 			      unsigned int d);
 enum drbd_disk drbd_state_disk_from_md(const struct drbd_state_vector *s,
