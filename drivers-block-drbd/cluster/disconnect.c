@@ -135,7 +135,8 @@ static int drbd_outdating_peer(int me, const struct drbd_twopc_msg *msg)
  * A Primary takes us for Outdated as soon as it commits a disconnect, and the
  * protocol does not let it wait until we have stored that. So store it before
  * we send our request or our consent, without changing the state. A call after
- * an abort undoes this.
+ * an abort undoes this. A disk that is gone counts too, as the Primary may not
+ * have got that P_STATE yet.
  *
  * @granted_84 is a request of an 8.4 peer that we are about to grant, or NULL.
  */
@@ -160,7 +161,7 @@ void drbd_outdate_early(struct drbd_resource *res,
 		disk = drbd_req_disk(dev);
 		dev->md_dirty |= disk > DRBD_D_OUTDATED;
 		spin_unlock_irq(&res->st.lock);
-		if (leaving && disk >= DRBD_D_INCONSISTENT)
+		if (leaving)
 			failed |= drbd_md_store_outdated(dev) != 0;
 		else if (disk > DRBD_D_OUTDATED)
 			drbd_md_sync(dev);
