@@ -160,6 +160,7 @@ static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 	h->csums = env.csums;
 	h->two_disks = drbd_uuid_other_disks(&dev->uuids, &env) ==
 		       drbd_node_mask(conn->node_id);
+	h->four_disks = hweight64(drbd_uuid_other_disks(&dev->uuids, &env)) > 2;
 	h->peer_behind_source = drbd_behind_our_source(pd, &env);
 	drbd_add_last_peer_uuids(dev, &env);
 	h->peer_left_behind = drbd_uuid_left_behind(&env, conn->node_id,
