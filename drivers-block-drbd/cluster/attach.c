@@ -787,19 +787,26 @@ static noinline_for_stack u64 drbd_attach_newer_peers(struct drbd_device *dev)
 }
 
 /* Does the peer lack quorum, and the data that this Secondary exposes? */
-static bool drbd_peer_is_outvoted(struct drbd_connection *conn,
-				  struct drbd_device *dev)
+static noinline_for_stack bool
+drbd_peer_is_outvoted(struct drbd_connection *conn, struct drbd_device *dev)
 {
 	struct drbd_peer_device *pd;
+	struct drbd_uuid_env env;
 	struct drbd_state_pd *sp;
 
 	guard(spinlock_irq)(&dev->res->st.lock);
 	pd = drbd_device_peer(dev, conn->node_id);
 	sp = pd ? drbd_pd_state(pd) : NULL;
-	return sp && dev->res->st.s.old.role == DRBD_ROLE_SECONDARY &&
-	       sp->old.repl != DRBD_R_OFF && !pd->state.quorum &&
-	       sp->old.disk == DRBD_D_CONSISTENT &&
-	       pd->state.disk == DRBD_D_UP_TO_DATE;
+	if (!sp || dev->res->st.s.old.role != DRBD_ROLE_SECONDARY ||
+	    sp->old.repl == DRBD_R_OFF || pd->state.quorum ||
+	    pd->state.disk < DRBD_D_INCONSISTENT)
+		return false;
+	if (pd->state.disk == DRBD_D_UP_TO_DATE)
+		return sp->old.disk == DRBD_D_CONSISTENT;
+	/* Another stale node may resync it. */
+	drbd_volume_uuid_env(dev, &env);
+	drbd_add_last_peer_uuids(dev, &env);
+	return drbd_uuid_left_behind(&env, conn->node_id, pd->uuids.current_uuid);
 }
 
 /*
