@@ -74,6 +74,27 @@ static bool drbd_behind_our_source(const struct drbd_peer_device *pd,
 	return false;
 }
 
+/* Could a third disk that was left behind make the disk of @pd UpToDate? */
+static bool drbd_stale_source_exists(const struct drbd_peer_device *pd,
+				     const struct drbd_uuid_env *env)
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		struct drbd_peer_device *other = drbd_device_peer(pd->dev, n);
+
+		/* A handshake that was refused has told us its state, too. */
+		if (!other || other == pd ||
+		    other->state.disk == DRBD_D_OUTDATED ||
+		    other->state.disk == DRBD_D_INCONSISTENT)
+			continue;
+		if (pd->dev->uuids.slots[n].stale_tag ||
+		    drbd_uuid_left_behind(env, n, other->uuids.current_uuid))
+			return true;
+	}
+	return false;
+}
+
 static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 					struct drbd_handshake *h)
 {
@@ -160,12 +181,12 @@ static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 	h->csums = env.csums;
 	h->two_disks = drbd_uuid_other_disks(&dev->uuids, &env) ==
 		       drbd_node_mask(conn->node_id);
-	h->four_disks = hweight64(drbd_uuid_other_disks(&dev->uuids, &env)) > 2;
 	h->peer_behind_source = drbd_behind_our_source(pd, &env);
 	drbd_add_last_peer_uuids(dev, &env);
 	h->peer_left_behind = drbd_uuid_left_behind(&env, conn->node_id,
 						    pd->uuids.current_uuid);
 	h->peer_left_behind |= drbd_peer_tagged_stale(pd);
+	h->stale_source = drbd_stale_source_exists(pd, &env);
 	h->left_behind = drbd_uuid_left_behind(&env, dev->res->node_id, h->c.self);
 	drbd_collect_revert_limits(pd, h);
 }

@@ -135,8 +135,8 @@ static int drbd_outdating_peer(int me, const struct drbd_twopc_msg *msg)
  * A Primary takes us for Outdated as soon as it commits a disconnect, and the
  * protocol does not let it wait until we have stored that. So store it before
  * we send our request or our consent, without changing the state. A call after
- * an abort undoes this. A disk that is gone counts too, as the Primary may not
- * have got that P_STATE yet.
+ * an abort undoes this. If the last disk is gone, the Primary has yet to get
+ * that P_STATE, and nothing would keep us from a promotion after a restart.
  *
  * @granted_84 is a request of an 8.4 peer that we are about to grant, or NULL.
  */
@@ -146,6 +146,7 @@ void drbd_outdate_early(struct drbd_resource *res,
 	int peer = drbd_outdating_peer(res->node_id,
 				       granted_84 ?: drbd_agreed_msg(res));
 	bool leaving = peer != DRBD_NO_NODE, failed = false;
+	bool attached = false, unstored = false;
 	struct drbd_connection *conn;
 	struct drbd_device *dev;
 	enum drbd_disk disk;
@@ -161,11 +162,15 @@ void drbd_outdate_early(struct drbd_resource *res,
 		disk = drbd_req_disk(dev);
 		dev->md_dirty |= disk > DRBD_D_OUTDATED;
 		spin_unlock_irq(&res->st.lock);
-		if (leaving)
+		attached |= disk >= DRBD_D_INCONSISTENT;
+		if (leaving && disk >= DRBD_D_INCONSISTENT)
 			failed |= drbd_md_store_outdated(dev) != 0;
+		else if (leaving)
+			unstored |= READ_ONCE(dev->md_up_to_date);
 		else if (disk > DRBD_D_OUTDATED)
 			drbd_md_sync(dev);
 	}
+	failed |= unstored && !attached;
 	/* The Primary then knows that it cannot tell the state of our disks. */
 	conn = failed ? drbd_connection_find(res, peer) : NULL;
 	if (conn) {

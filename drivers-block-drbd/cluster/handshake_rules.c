@@ -566,9 +566,8 @@ static bool would_vote_for_stale_peer(const struct drbd_handshake *h,
 	/* Our UUIDs do not show that to the peer before the resync starts. */
 	bool hidden = h->peer_behind_source && h->c.connecting &&
 		      !h->sb.peer_quorate && h->peer_disk > DRBD_D_OUTDATED;
-	/* With a fourth disk, another stale node can resync the peer. */
 	bool usable = h->peer_disk > DRBD_D_OUTDATED ||
-		      (h->peer_disk >= DRBD_D_INCONSISTENT && h->four_disks);
+		      (h->peer_disk >= DRBD_D_INCONSISTENT && h->stale_source);
 
 	return ((h->peer_left_behind && decisive && usable) || hidden) &&
 	       h->sb.quorum && (follows || stale) &&

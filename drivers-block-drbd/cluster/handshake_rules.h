@@ -52,7 +52,7 @@ struct drbd_handshake {
 	bool weak_quorum;		/* the quorum is not a majority */
 	bool peer_left_behind;		/* see drbd_uuid_left_behind() */
 	bool left_behind;		/* the same for our disk */
-	bool four_disks;		/* four or more nodes may have a disk */
+	bool stale_source;		/* see drbd_stale_source_exists() */
 	bool peer_behind_source;	/* our sync source has left it behind */
 	bool defer_resync;		/* our generation may be unused */
 	bool unconfirmed_absent;	/* an absent peer could show that */
