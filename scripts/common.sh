@@ -17,8 +17,14 @@ export TOP BUILD TREE LOGS PY JOBS
 unset MAKEFLAGS MAKELEVEL	# variables given to our Makefile are not for the kernel's
 mkdir -p "$LOGS"
 
-# Debian's tools first: an interpreter of another make may stand in front of them.
-export PATH="/usr/sbin:/usr/bin:/sbin:/bin:$PATH"
+# Debian's tools first: an interpreter of another make may stand in front of them. But gcc stays the caller's, or $GCC, with its gcov.
+GCC=$(command -v "${GCC:-gcc}" || true)
+export GCC PATH="$BUILD/gcc:/usr/sbin:/usr/bin:/sbin:/bin:$PATH"
+if [ -n "$GCC" ] && [ ! "$BUILD/gcc/gcc" -ef "$GCC" ]; then
+	mkdir -p "$BUILD/gcc"
+	ln -sfn "$GCC" "$BUILD/gcc/gcc"
+	ln -sfn "${GCC%gcc*}gcov${GCC##*gcc}" "$BUILD/gcc/gcov"
+fi
 # The same object for the same source, whoever builds it and when (ccache, deterministic export).
 export KBUILD_BUILD_TIMESTAMP="1970-01-01 00:00:00" KBUILD_BUILD_USER=drbd KBUILD_BUILD_HOST=lab
 export CCACHE_DIR=${CCACHE_DIR:-$BUILD/ccache} CCACHE_BASEDIR="$BUILD" CCACHE_NOHASHDIR=1 CCACHE_SLOPPINESS=time_macros CCACHE_DEPEND=1
@@ -38,6 +44,13 @@ in_repository() { # filter: paths of the copies in TREE become those of the file
 
 first_error() { # first_error LOG: its most telling line
 	{ grep -aiE -m1 '(error|warning|failed):|^E: ' "$1" || grep -av '^\s*$' "$1" | tail -n 1 || true; } | in_repository | cut -c1-200
+}
+
+need_gcc() {
+	local version
+	[ -n "$GCC" ] || die "GCC 16 or later is needed; put it into PATH as gcc, or set GCC"
+	version=$("$GCC" -dumpversion)
+	[ "${version%%.*}" -ge 16 ] || die "GCC 16 or later is needed, but $GCC is version $version; set GCC to choose another"
 }
 
 need_tree() { # bring TREE up to date with the sources, once for a script and all that it starts

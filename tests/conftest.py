@@ -18,7 +18,6 @@ import pytest
 TOP = pathlib.Path(__file__).resolve().parent.parent
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(TOP / "scripts"))
-os.environ["PATH"] = "/usr/sbin:/usr/bin:/sbin:/bin:" + os.environ.get("PATH", "")
 
 from drbdlab import MIB, Pool, terminate_in_order  # noqa: E402
 

@@ -52,7 +52,7 @@ def build(name, *flags):
     if not result.exists() or result.stat().st_mtime < source.stat().st_mtime:
         result.parent.mkdir(parents=True, exist_ok=True)
         temporary = result.with_suffix(".tmp%d" % os.getpid())   # others may build it at the same time
-        subprocess.run(["gcc", "-O2", "-Wall", "-Wno-unused-result",
+        subprocess.run([os.environ["GCC"], "-std=gnu23", "-O2", "-Wall", "-Wno-unused-result",
                         "-o", str(temporary), str(source), *flags], check=True)
         os.replace(temporary, result)
     return result

@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Sourced: configuring and building the kernel in SRC (default TREE) into OUT, with the make variables of the array KBUILD.
 
+need_gcc
 DRIVER=drivers/block/drbd
 KCONFIG=$TOP/scripts/kconfig
 KBUILD=()

@@ -2,6 +2,7 @@
 # Sourced: builds the simulation of clusters.
 . "$(dirname "${BASH_SOURCE[0]}")/../common.sh"
 
+need_gcc
 here=$TOP/scripts/sim
 driver=$(realpath "${SIM_DRIVER:-$TOP/drivers-block-drbd}")
 kernel=$(realpath -m "${SIM_KERNEL:-$TREE}")

@@ -3,6 +3,7 @@
 # under $SIM_OUT and shared between the scripts.
 . "$(dirname "${BASH_SOURCE[0]}")/../common.sh"
 
+need_gcc
 here=$TOP/scripts/sim
 driver=$TOP/drivers-block-drbd
 out=${SIM_OUT:-$BUILD/sim}
@@ -13,7 +14,7 @@ export UBSAN_OPTIONS=print_stacktrace=1
 
 # flavor checked|fast: sets cc, the compiler with its options, and obj, the directory of its objects
 flavor() {
-	cc=(gcc -std=gnu11 -fno-strict-aliasing -Werror -Wall -Wextra -Wno-override-init -Wno-sign-compare
+	cc=(gcc -std=gnu23 -fno-strict-aliasing -Werror -Wall -Wextra -Wno-override-init -Wno-sign-compare
 		-Wno-missing-field-initializers -Wno-unused-parameter -Wno-type-limits -Wno-format-zero-length -Wno-clobbered
 		-Wdeclaration-after-statement "${includes[@]}")
 	case $1 in
@@ -47,13 +48,13 @@ in_parallel() {
 
 compile_one() {
 	local name=${1##*/}
-	local object=$obj/${name%.c}.o command=("${cc[@]}" "${options[@]}" -c "$1")
+	local object=$obj/${name%.c}.o command=("${cc[@]}" -std=gnu11 "${options[@]}" -c "$1")
 	! up_to_date "$object" "${command[*]}" || return 0
 	rm -f "$object.cmd"
 	"${command[@]}" -MMD -MF "$object.d" -o "$object" && say "${command[*]}" >"$object.cmd"
 }
 
-# compile [OPTION...] SOURCE...: into $obj; appends to the array "objects"
+# compile [OPTION...] SOURCE...: files of the kernel, in its dialect of C, into $obj; appends to the array "objects"
 compile() {
 	local options=() name
 	while [[ $1 = -* ]]; do options+=("$1"); shift; done

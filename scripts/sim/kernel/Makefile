@@ -26,12 +26,14 @@ OBJECTS := $(sort $(DRIVER_FILES:%.c=$(OUT)/driver/%.o) $(BORROWED_CODE:%=$(OUT)
 FLAGS_fast := -O1
 FLAGS_checked := -O1 -fsanitize=address,bool,bounds,builtin,enum,integer-divide-by-zero,shift
 FLAGS_coverage := -Og
-CC := gcc -std=gnu11 -g1 -pipe -fno-pie -fno-omit-frame-pointer -fno-strict-aliasing -fno-strict-overflow -funsigned-char \
+CC := gcc -std=gnu23 -g1 -pipe -fno-pie -fno-omit-frame-pointer -fno-strict-aliasing -fno-strict-overflow -funsigned-char \
 	-fms-extensions -fno-delete-null-pointer-checks -ffunction-sections $(FLAGS_$(FLAVOR)) \
 	-Wall -Werror=implicit-function-declaration -Werror=incompatible-pointer-types -Werror=int-conversion -Winvalid-pch \
 	-Wno-pointer-sign -Wno-address-of-packed-member -Wno-maybe-uninitialized -Wno-unused-but-set-variable \
 	-I $(OUT)/include -iquote $(SIM)/kernel -iquote $(DRIVER) -iquote $(DRIVER)/proto
-IN_DRIVER := -DSIM_IN_DRIVER $(if $(filter coverage,$(FLAVOR)),--coverage)
+# The driver and the borrowed files are in the kernel's dialect of C.
+KERNEL_C := -std=gnu11
+IN_DRIVER := $(KERNEL_C) -DSIM_IN_DRIVER $(if $(filter coverage,$(FLAVOR)),--coverage)
 LINK := $(CC) -no-pie -Wl,--gc-sections,-z,now $(if $(filter coverage,$(FLAVOR)),--coverage -u __gcov_dump)
 
 # Everything is built anew when this changes.
@@ -84,7 +86,7 @@ $(OUT)/driver/%.o: $(DRIVER)/%.c $(OUT)/driver.h.gch
 	$(CC) $(IN_DRIVER) -include $(OUT)/driver.h -MMD -MP -c -o $@ $<
 
 $(OUT)/borrowed/%.o: $(OUT)/other.h.gch $(SIM)/kernel/blk.h
-	$(CC) -include $(OUT)/other.h -c -o $@ $(@:.o=.c)
+	$(CC) $(KERNEL_C) -include kernel.h -c -o $@ $(@:.o=.c)
 
 # These take much of the time, and seldom change. A precompiled header cannot be used with other options.
 WITH_HEADER := -include $(OUT)/other.h

@@ -122,13 +122,17 @@ struct hlist_node {
 #define __sched
 #define __user
 #define noinline_for_stack	noinline
+#if __STDC_VERSION__ < 202311L
 #define auto			__auto_type
+#endif
 
 #define likely(x)		__builtin_expect(!!(x), 1)
 #define unlikely(x)		__builtin_expect(!!(x), 0)
 #define barrier()		asm volatile("" : : : "memory")
 #define data_race(x)		(x)
+#ifndef unreachable
 #define unreachable()		__builtin_unreachable()
+#endif
 #define ___PASTE(a, b)		a##b
 #define __PASTE(a, b)		___PASTE(a, b)
 #define __UNIQUE_ID(name)	__PASTE(__PASTE(__unique_, name), __COUNTER__)

@@ -191,6 +191,7 @@ static int worker_thread(void *arg)
 		else if (!worker.wq->destroyed)
 			sim_wait_idle(&worker.wq->idle);
 	}
+	current->worker = nullptr;
 	return 0;
 }
 
