@@ -924,6 +924,9 @@ static void drbd_detect_finished_resyncs(struct drbd_peer_device *pd)
 	     env.disk != DRBD_D_NEGOTIATING))
 		drbd_uuid_detect_finished(&dev->uuids, &env, from,
 					  drbd_bm_partial_nodes(dev), moves);
+	/* If our disk may differ from the sender's, it may from its copies. */
+	if (drbd_oos_from_writes(dev, from))
+		moves->clear = 0;
 	dev->md_dirty |= moves->changed || moves->clear;
 	drbd_bm_mark_obsolete(dev, moves->obsolete | moves->clear);
 	/*
