@@ -281,13 +281,13 @@ static void fencer_returns_test(struct kunit *test)
 	/* Any peer that is still away may have fenced us. */
 	w->conn[1].new.cstate = DRBD_C_CONNECTING;
 	KUNIT_EXPECT_FALSE(test, drbd_state_fencer_returns(&w->s));
-	w->conn[0].old.was_primary = true;
+	w->conn[0].old.may_be_primary = true;
 	KUNIT_EXPECT_TRUE(test, drbd_state_fencer_returns(&w->s));
 	w->conn[0].new.peer_role = DRBD_ROLE_PRIMARY;
 	KUNIT_EXPECT_FALSE(test, drbd_state_fencer_returns(&w->s));
 	/* Another lost Primary is still away. */
 	w->conn[0].new.peer_role = DRBD_ROLE_SECONDARY;
-	w->conn[1].old.was_primary = true;
+	w->conn[1].old.may_be_primary = true;
 	w->conn[1].old.cstate = DRBD_C_CONNECTING;
 	w->conn[1].new.peer_role = DRBD_ROLE_UNKNOWN;
 	KUNIT_EXPECT_FALSE(test, drbd_state_fencer_returns(&w->s));

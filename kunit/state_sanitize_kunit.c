@@ -191,12 +191,12 @@ static const struct rule_row rule_rows[] = {
 	{ "Consistent source beside a Primary", 2, "p0.repl=SyncTarget p0.resync_active=1\n"
 	  "disk=Inconsistent p0.pdsk=Consistent c1.peer=Pri", "p0.repl=Established disk=Consistent",
 	  0, "disk=Outdated" },
-	{ "fenced: the Primary is away", 2, "OFF0 c0.was_primary=1 c0.fencing=2 outdated=1\n"
+	{ "fenced: the Primary is away", 2, "OFF0 c0.may_be_primary=1 c0.fencing=2 outdated=1\n"
 	  "disk=Outdated p1.+got_stable", "", 0, "p1.got_stable=0" },
-	{ "fenced: during a resync", 2, "OFF0 c0.was_primary=1 c0.fencing=2 outdated=1\n"
+	{ "fenced: during a resync", 2, "OFF0 c0.may_be_primary=1 c0.fencing=2 outdated=1\n"
 	  "disk=Inconsistent p1.repl=SyncTarget", "p1.repl=Established disk=UpToDate", 0,
 	  "disk=Outdated" },
-	{ "fenced: there is a new Primary", 2, "OFF0 c0.was_primary=1 c0.fencing=2 outdated=1\n"
+	{ "fenced: there is a new Primary", 2, "OFF0 c0.may_be_primary=1 c0.fencing=2 outdated=1\n"
 	  "disk=Inconsistent p1.repl=SyncTarget c1.peer=Pri", "p1.repl=Established disk=UpToDate",
 	  0, "" },
 	{ "follow peer: after its attach", 1, "disk=Outdated p0.pdsk=Negotiating",

@@ -203,8 +203,7 @@ static bool drbd_source_follows_fencer(struct drbd_peer_device *pd)
 	unsigned int c;
 
 	for (c = 0; c < s->nconn; c++) {
-		if (s->conn[c].old.was_primary &&
-		    drbd_state_relies_on_fencing(s, c))
+		if (drbd_state_may_fence_us(s, c))
 			return !pd->uuids.bitmap[s->node_id];
 	}
 	return false;

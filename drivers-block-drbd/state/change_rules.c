@@ -695,7 +695,8 @@ static void keep_disk_fenced(const struct rule_ctx *at)
 	if (at->conn->fencing == DRBD_FENCING_RESOURCE_ONLY && !at->pd->bitmap)
 		return;
 	if (at->dev->outdated &&
-	    (at->conn->old.was_primary || (at->conn->unmet && at->s->nconn > 1)) &&
+	    (at->conn->old.may_be_primary ||
+	     (at->conn->unmet && at->s->nconn > 1)) &&
 	    at->conn->new.cstate < DRBD_C_CONNECTED &&
 	    drbd_state_relies_on_fencing(at->s, at->c) &&
 	    at->s->new.role == DRBD_ROLE_SECONDARY &&

@@ -330,6 +330,14 @@ bool drbd_state_relies_on_fencing(const struct drbd_state_vector *s,
 	return s->conn[c].fencing == DRBD_FENCING_RESOURCE_AND_STONITH;
 }
 
+/* May the lost peer @c be a Primary that depends on fencing this node? */
+bool drbd_state_may_fence_us(const struct drbd_state_vector *s, unsigned int c)
+{
+	return s->conn[c].old.may_be_primary &&
+	       s->conn[c].old.cstate < DRBD_C_CONNECTED &&
+	       drbd_state_relies_on_fencing(s, c);
+}
+
 /*
  * Is a lost Primary reconnecting as a Secondary, with no other one still away?
  * Its fence-peer helper may have outdated our disks. keep_disk_fenced() need no
@@ -359,8 +367,7 @@ bool drbd_state_fencer_returns(const struct drbd_state_vector *s)
 		fencing |= conn->fencing != DRBD_FENCING_DONT_CARE;
 		all &= conn->new.cstate == DRBD_C_CONNECTED &&
 		       conn->old.peer_role != DRBD_ROLE_PRIMARY;
-		if (!conn->old.was_primary ||
-		    !drbd_state_relies_on_fencing(s, c))
+		if (!drbd_state_may_fence_us(s, c))
 			continue;
 		if (conn->old.cstate != DRBD_C_CONNECTING ||
 		    conn->new.cstate != DRBD_C_CONNECTED)

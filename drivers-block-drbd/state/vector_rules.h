@@ -355,6 +355,7 @@ bool drbd_state_escapes_fencing(const struct drbd_state_vector *s,
 bool drbd_state_peer_is_primary(const struct drbd_state_vector *s);
 bool drbd_state_relies_on_fencing(const struct drbd_state_vector *s,
 				  unsigned int c);
+bool drbd_state_may_fence_us(const struct drbd_state_vector *s, unsigned int c);
 bool drbd_state_fencer_returns(const struct drbd_state_vector *s);
 bool drbd_state_hold_active(const struct drbd_state_vector *s);
 bool drbd_state_resync_susp_dep(const struct drbd_state_vector *s,
