@@ -16,7 +16,7 @@ export UBSAN_OPTIONS=print_stacktrace=1
 flavor() {
 	cc=(gcc -std=gnu23 -fno-strict-aliasing -Werror -Wall -Wextra -Wno-override-init -Wno-sign-compare
 		-Wno-missing-field-initializers -Wno-unused-parameter -Wno-type-limits -Wno-format-zero-length -Wno-clobbered
-		-Wdeclaration-after-statement "${includes[@]}")
+		-Wno-unterminated-string-initialization -Wdeclaration-after-statement "${includes[@]}")
 	case $1 in
 	checked) cc+=(-O1 -g1 -fno-omit-frame-pointer "-fsanitize=address,undefined" -fno-sanitize-recover=undefined) ;;
 	fast) cc+=(-O2 -g1) ;;
