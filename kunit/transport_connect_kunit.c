@@ -420,6 +420,7 @@ static void connect_errors_test(struct kunit *test)
 	struct test_node *a = drbd_pair_node_create(test, 0), *b = drbd_pair_node_create(test, 1);
 	struct sockaddr_storage nowhere, my, peer, six;
 	int len = drbd_pair_v4(&peer, 0, 2, TEST_PORT);
+	int six_len = drbd_pair_v6(&six, TEST_PORT);
 	unsigned long limit;
 	struct socket *taken;
 
@@ -437,8 +438,7 @@ static void connect_errors_test(struct kunit *test)
 
 	/* an IPv6 peer makes connect() fail with an unusual error */
 	drbd_pair_v4(&my, 0, 1, TEST_PORT);
-	KUNIT_ASSERT_EQ(test,
-			drbd_pair_path_addr(a, &my, len, &six, drbd_pair_v6(&six, TEST_PORT)), 0);
+	KUNIT_ASSERT_EQ(test, drbd_pair_path_addr(a, &my, len, &six, six_len), 0);
 
 	/* neither affects another path */
 	KUNIT_ASSERT_EQ(test, drbd_pair_path(a, 0, 1, 0, 2), 0);
