@@ -58,7 +58,11 @@ def test_blocked_resync_writes_leave_workers(cluster):
     source.sh("fio --name=gaps --filename=/dev/drbd0 --direct=1 --ioengine=libaio --iodepth=32 --bs=4k --rw=write:4k --io_size=8M")
     resource.secondary(source)
     target.sh(SUSPEND)
+    # A source that is not ready cancels the first requests. The target then asks for no more until its writes have completed.
+    target.sh("drbdsetup pause-sync r0 0 0")
     resource.reconnect(target)
+    source.wait_until("drbdsetup status r0 | grep replication:PausedSyncS", 60)
+    target.sh("drbdsetup resume-sync r0 0 0")
     wait_blocked(target)
     target.wait_until("drbdsetup status r0 --statistics --verbose | grep -E ' received:[5-9][0-9]{3} '", 90)
     target.sh("drbdadm invalidate r1")
