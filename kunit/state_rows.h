@@ -73,7 +73,6 @@ static const struct rows_field rows_fields[] = {
 	ROWS_VAL("peer", 'C', 'R', drbd_conn_vals, peer_role),
 	ROWS_VAL("susp_fen", 'C', 'B', drbd_conn_vals, susp_fen),
 	ROWS_VAL("notice", 'C', 'B', drbd_conn_vals, lost_primary_notice),
-	ROWS_VAL("was_primary", 'C', 'B', drbd_conn_vals, was_primary),
 	ROWS_VAL("may_be_primary", 'C', 'B', drbd_conn_vals, may_be_primary),
 	ROWS_CONF("apv", 'C', 'W', drbd_state_conn, protocol),
 	ROWS_CONF("features", 'C', 'W', drbd_state_conn, features),

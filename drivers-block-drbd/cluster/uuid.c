@@ -924,7 +924,7 @@ static void drbd_detect_finished_resyncs(struct drbd_peer_device *pd)
 	     env.disk != DRBD_D_NEGOTIATING))
 		drbd_uuid_detect_finished(&dev->uuids, &env, from,
 					  drbd_bm_partial_nodes(dev), moves);
-	/* If our disk may differ from the sender's, it may from its copies. */
+	/* Nodes in sync with the sender lack what we have marked for it too. */
 	if (drbd_oos_from_writes(dev, from))
 		moves->clear = 0;
 	dev->md_dirty |= moves->changed || moves->clear;
