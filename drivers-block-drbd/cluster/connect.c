@@ -77,10 +77,11 @@ static int drbd_conn_start_handshake(struct drbd_connection *conn)
 /*
  * Run the helpers for the @notices of a UUID comparison. A helper may outlast
  * twopc-timeout, so further attempts to connect do not repeat it. A split brain
- * counts as a new one if either current UUID has changed.
+ * counts as a new one if either current UUID has changed, or whether this node
+ * is to be the sync @target.
  */
 void drbd_run_handshake_helpers(struct drbd_peer_device *pd,
-				unsigned int notices)
+				unsigned int notices, bool target)
 {
 	struct drbd_connection *conn = pd->conn;
 	struct drbd_resource *res = conn->res;
@@ -88,9 +89,11 @@ void drbd_run_handshake_helpers(struct drbd_peer_device *pd,
 	if (drbd_conn_cstate(conn) < DRBD_C_CONNECTED) {
 		u64 uuids = pd->told.current_uuid ^ pd->uuids.current_uuid;
 
-		if (!drbd_uuid_equal(uuids, pd->notified_uuids))
+		if (!drbd_uuid_equal(uuids, pd->notified_uuids) ||
+		    target != pd->notified_target)
 			pd->notified &= ~DRBD_HS_INITIAL_SPLIT_BRAIN;
 		pd->notified_uuids = uuids;
+		pd->notified_target = target;
 		notices &= ~pd->notified;
 		if (notices & DRBD_HS_MAYBE_UNUSED)
 			pd->unused_since = jiffies;

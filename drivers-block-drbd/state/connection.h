@@ -608,6 +608,7 @@ struct drbd_connection {
  * @notified: handshake: the DRBD_HS_* notices whose helpers have run since the
  *   connection was last Connected or StandAlone
  * @notified_uuids: handshake: XOR of the current UUIDs that were last compared
+ * @notified_target: handshake: that comparison made this node the sync target
  * @unused_since: handshake: jiffies when @notified got DRBD_HS_MAYBE_UNUSED
  * @logged: resync strategy last logged
  * @hs_disk: handshake: the peer's disk state to apply on commit
@@ -678,6 +679,7 @@ struct drbd_peer_device {
 	bool hs_superseded;
 	unsigned int notified;
 	u64 notified_uuids;
+	bool notified_target;
 	unsigned long unused_since;
 	enum drbd_strategy logged;
 	enum drbd_disk hs_disk;
