@@ -8,6 +8,7 @@
  */
 
 #include <linux/blkdev.h>
+#include <linux/mm.h>
 #include <linux/module.h>
 #include <linux/sched/signal.h>
 #include <linux/signal.h>
@@ -22,6 +23,16 @@
 static bool allow_oos;
 module_param(allow_oos, bool, 0);
 MODULE_PARM_DESC(allow_oos, "Allow read-only opens on a Secondary, for debugging only");
+
+/*
+ * A reader may have kept pages cached, or even mapped, across a resync.
+ * invalidate_inode_pages2() would wait for reads, which may be suspended.
+ */
+void drbd_drop_page_cache(struct drbd_device *dev)
+{
+	unmap_mapping_range(dev->disk->part0->bd_mapping, 0, 0, 0);
+	invalidate_bdev(dev->disk->part0);
+}
 
 /* Transaction id of the pending two-phase commit, or 0. */
 static u32 drbd_pending_twopc_tid(struct drbd_resource *res)

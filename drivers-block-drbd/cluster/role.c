@@ -9,7 +9,6 @@
 
 #include <linux/blkdev.h>
 #include <linux/delay.h>
-#include <linux/mm.h>
 #include <linux/random.h>
 #include <linux/sched/signal.h>
 #include <linux/slab.h>
@@ -172,16 +171,6 @@ static void drbd_set_disks_ro(struct drbd_resource *res, bool read_only)
 		return;
 	drbd_for_each_device(res, dev)
 		set_disk_ro(dev->disk, read_only);
-}
-
-/*
- * A reader may have kept pages cached, or even mapped, across a resync.
- * invalidate_inode_pages2() would wait for reads, which may be suspended.
- */
-void drbd_drop_page_cache(struct drbd_device *dev)
-{
-	unmap_mapping_range(dev->disk->part0->bd_mapping, 0, 0, 0);
-	invalidate_bdev(dev->disk->part0);
 }
 
 static void drbd_after_promote(struct drbd_resource *res, bool forced)
@@ -534,6 +523,7 @@ static bool drbd_fence_yields_data(struct drbd_resource *res,
 {
 	const struct drbd_state_vector *s = &res->st.s;
 	int node = DRBD_NO_NODE;
+	bool unproven = false;
 	unsigned int d;
 
 	scoped_guard(spinlock_irq, &res->st.lock) {
@@ -543,12 +533,19 @@ static bool drbd_fence_yields_data(struct drbd_resource *res,
 			if (s->dev[d].old.disk != DRBD_D_CONSISTENT)
 				return false;
 			node = drbd_find_detached_peer(s, d);
+			/* A quorum may have gone on while it was detached. */
+			unproven |= !s->dev[d].was_up_to_date &&
+				    !s->dev[d].old.have_quorum &&
+				    s->dev[d].quorum_computed.visible <
+				    s->dev[d].quorum_computed.quorum_at;
 		}
 	}
 	if (node != DRBD_NO_NODE && cmd)
 		drbd_cmd_text(cmd, "the detached disk of node %d may be newer",
 			      node);
-	return node == DRBD_NO_NODE;
+	if (unproven && cmd)
+		drbd_cmd_text(cmd, "no quorum; absent nodes may have newer data");
+	return node == DRBD_NO_NODE && !unproven;
 }
 
 /* Fence unreachable peers, and return the next step. */
