@@ -406,6 +406,7 @@ struct drbd_device *drbd_device_create(struct drbd_resource *res, u32 minor,
 	init_completion(&dev->local_idle);
 	INIT_DELAYED_WORK(&dev->ask_work, drbd_resync_request_work);
 	INIT_WORK(&dev->confirm_work, drbd_new_uuid_confirm_work);
+	bio_list_init(&dev->confirm_bios);
 	INIT_WORK(&dev->release_work, drbd_volume_release_disk);
 	err = -ENOMEM;
 	dev->reads = alloc_percpu_gfp(struct drbd_read_counters, GFP_NOIO);
@@ -475,6 +476,7 @@ void drbd_device_stop(struct drbd_device *dev)
 		;
 	flush_work(&dev->unblock_work);
 	flush_work(&dev->discard_work);
+	flush_work(&dev->confirm_work);
 	disable_work_sync(&dev->confirm_work);
 	/* Not under res->conf, which a before-resync helper may wait for. */
 	drbd_for_each_connection(res, conn) {

@@ -232,18 +232,6 @@ static bool drbd_new_uuid_revert(struct drbd_device *dev, u64 old)
 	return true;
 }
 
-static u64 drbd_uuid_unconfirmed_peers(const struct drbd_uuids *ids)
-{
-	u64 nodes = 0;
-	int node;
-
-	for (node = 0; node < DRBD_NODES; node++) {
-		if (!ids->slots[node].uuid && ids->slots[node].confirmed)
-			nodes |= drbd_node_mask(node);
-	}
-	return nodes;
-}
-
 /*
  * The UUID that a peer confirms by acknowledging the write that node @writer
  * starts here now, or 0. With two Primaries, only the one that has sent the
@@ -300,9 +288,36 @@ void drbd_note_missed_write_84(struct drbd_device *dev)
 		sd->missed_write = true;
 }
 
+/*
+ * After a crash, only the superblock tells that the generation was used. If it
+ * still lacks the confirmation of a peer in @acked, take @bio and return true.
+ * It is completed once the superblock has been written, or the disk has failed.
+ */
+bool drbd_new_uuid_hold_bio(struct drbd_device *dev, struct bio *bio, u64 acked)
+{
+	lockdep_assert_held(&dev->res->st.lock);
+
+	acked &= dev->md_unconfirmed;
+	if (!acked || drbd_req_disk(dev) != DRBD_D_UP_TO_DATE ||
+	    !(acked & ~drbd_uuid_unconfirmed_peers(&dev->uuids)))
+		return false;
+	bio_list_add(&dev->confirm_bios, bio);
+	queue_work(drbd_wait_wq, &dev->confirm_work);
+	return true;
+}
+
 void drbd_new_uuid_confirm_work(struct work_struct *work)
 {
-	drbd_md_sync(container_of(work, struct drbd_device, confirm_work));
+	struct drbd_device *dev =
+		container_of(work, struct drbd_device, confirm_work);
+	struct bio_list bios = BIO_EMPTY_LIST;
+	struct bio *bio;
+
+	scoped_guard(spinlock_irq, &dev->res->st.lock)
+		bio_list_merge_init(&bios, &dev->confirm_bios);
+	drbd_md_sync(dev);
+	while ((bio = bio_list_pop(&bios)))
+		bio_endio(bio);
 }
 
 /*

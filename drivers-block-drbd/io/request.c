@@ -247,6 +247,22 @@ void drbd_req_dec_in_flight(struct drbd_req *req)
 		wake_up_all(&dev->res->st.wait);
 }
 
+/* Mask of the peers that have acknowledged the write; none with protocol A */
+static u64 drbd_req_acked_peers(struct drbd_req *req)
+{
+	u64 nodes = 0;
+	int node;
+
+	drbd_request_for_each_peer(&req->r, node) {
+		u16 net = req->r.net[node];
+
+		if (net & DRBD_REQ_NET_OK &&
+		    net & (DRBD_REQ_EXP_RECV_ACK | DRBD_REQ_EXP_WRITE_ACK))
+			nodes |= drbd_node_mask(node);
+	}
+	return nodes;
+}
+
 /* Queue the master bio for completion by drbd_req_unlock(). */
 void drbd_req_end_master(struct drbd_req *req, blk_status_t status)
 {
@@ -259,7 +275,9 @@ void drbd_req_end_master(struct drbd_req *req, blk_status_t status)
 	if (status)
 		req->master->bi_status = status;
 	bio_end_io_acct(req->master, req->begun);
-	bio_list_add(&dev->res->finished, req->master);
+	if (likely(!dev->md_unconfirmed) ||
+	    !drbd_new_uuid_hold_bio(dev, req->master, drbd_req_acked_peers(req)))
+		bio_list_add(&dev->res->finished, req->master);
 	req->master = NULL;
 }
 
@@ -283,22 +301,6 @@ static void drbd_req_replace_intervals(struct drbd_req *req)
 		    iv->first >= req->iv.first && iv->last <= req->iv.last)
 			drbd_interval_remove(dev, iv);
 	}
-}
-
-/* Mask of the peers that have acknowledged the write; none with protocol A */
-static u64 drbd_req_acked_peers(struct drbd_req *req)
-{
-	u64 nodes = 0;
-	int node;
-
-	drbd_request_for_each_peer(&req->r, node) {
-		u16 net = req->r.net[node];
-
-		if (net & DRBD_REQ_NET_OK &&
-		    net & (DRBD_REQ_EXP_RECV_ACK | DRBD_REQ_EXP_WRITE_ACK))
-			nodes |= drbd_node_mask(node);
-	}
-	return nodes;
 }
 
 /*

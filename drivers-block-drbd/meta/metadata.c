@@ -631,6 +631,7 @@ int drbd_md_write_superblock(struct drbd_device *dev,
 	bool lost = READ_ONCE(backing->writes_lost);
 	bool up_to_date, consistent, unreachable;
 	unsigned long sources;
+	u64 unconfirmed;
 	u32 log_needed;
 	int node, err = 0;
 
@@ -653,6 +654,8 @@ int drbd_md_write_superblock(struct drbd_device *dev,
 	unreachable = dev->uuids.unreachable;
 	if (unreachable)
 		WRITE_ONCE(dev->md_unreachable, true);
+	unconfirmed = drbd_uuid_unconfirmed_peers(&dev->uuids);
+	dev->md_unconfirmed |= unconfirmed;
 	spin_unlock_irq(&dev->res->st.lock);
 	if (dev->sb.flags & DRBD_MDF_CONSISTENT)
 		err = drbd_flush_before_md(backing);
@@ -676,6 +679,7 @@ int drbd_md_write_superblock(struct drbd_device *dev,
 		WRITE_ONCE(dev->md_consistent, consistent);
 		WRITE_ONCE(dev->md_unreachable, unreachable);
 		dev->md_uuid = dev->sb.current_uuid;
+		dev->md_unconfirmed = unconfirmed;
 	}
 	return err;
 }

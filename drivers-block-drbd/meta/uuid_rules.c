@@ -468,6 +468,19 @@ void drbd_uuid_mark_unconfirmed(struct drbd_uuids *ids,
 	}
 }
 
+/* Mask of the peers that have yet to confirm the current UUID */
+u64 drbd_uuid_unconfirmed_peers(const struct drbd_uuids *ids)
+{
+	u64 nodes = 0;
+	int node;
+
+	for (node = 0; node < DRBD_NODES; node++) {
+		if (!ids->slots[node].uuid && ids->slots[node].confirmed)
+			nodes |= drbd_node_mask(node);
+	}
+	return nodes;
+}
+
 /*
  * @nodes have received @uuid. One that is older than the previous UUID does not
  * count, as they may have confirmed a later one. Returns true if a slot has

@@ -126,6 +126,7 @@ u64 drbd_uuid_save_in_slots(struct drbd_uuids *ids,
 			    u64 dagtag, u64 fresh);
 void drbd_uuid_mark_unconfirmed(struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, u64 old);
+u64 drbd_uuid_unconfirmed_peers(const struct drbd_uuids *ids);
 bool drbd_uuid_confirm(struct drbd_uuids *ids, u64 uuid, u64 nodes);
 bool drbd_uuid_is_day0(const struct drbd_uuids *ids);
 bool drbd_uuid_rotate(struct drbd_uuids *ids, const struct drbd_uuid_env *env,

@@ -131,6 +131,7 @@ struct drbd_read_counters {
  * @uuid_sender: mask of the Primary that has sent the current UUID, which may
  *   be this node, or 0; see drbd_write_uuid() [S]
  * @confirm_work: stores changes of @uuids that were made in atomic context
+ * @confirm_bios: completed writes that @confirm_work is to end [S]
  * @sb: the rest of the superblock [S]
  * @md_dirty: the superblock needs writing [S]
  * @md_up_to_date: the superblock on disk may have DRBD_MDF_WAS_UP_TO_DATE;
@@ -138,6 +139,7 @@ struct drbd_read_counters {
  * @md_consistent: likewise for DRBD_MDF_CONSISTENT
  * @md_unreachable: likewise for the slots of &drbd_uuids.unreachable
  * @md_uuid: the current UUID in the superblock on disk [S]
+ * @md_unconfirmed: peers whose confirmation of that UUID it may lack [S]
  * @outdating_since: when drbd_md_store_outdated() began to wait, or 0 [S]
  * @md_changes: counts changes of the metadata flags [S]
  * @md_settled: @md_changes when the on-disk bitmap last covered everything in
@@ -300,12 +302,14 @@ struct drbd_device {
 	u64 failing_creator;
 	u64 uuid_sender;
 	struct work_struct confirm_work;
+	struct bio_list confirm_bios;
 	struct drbd_sb sb;
 	bool md_dirty;
 	bool md_up_to_date;
 	bool md_consistent;
 	bool md_unreachable;
 	u64 md_uuid;
+	u64 md_unconfirmed;
 	u64 outdating_since;
 	u32 md_changes;
 	u32 md_settled;
