@@ -2,6 +2,9 @@
 /* What follows the last step of a schedule: the faults end, and everything has to come to rest */
 #include "world.h"
 
+#include "meta/uuid_rules.h"
+#include "resync/exchange_rules.h"
+
 static void unpause_job(struct life *life, void *force)
 {
 	struct view view = life->node->view;
@@ -91,6 +94,27 @@ static bool needs_adjust(const struct node *n)
 	return !n->life || !n->life->configured || n->view.standalone;
 }
 
+/* "Not guaranteed": only a replaced disk had the UUID of this diskless Secondary, which is not a peer of all others. */
+static bool needs_restart(const struct node *n)
+{
+	if (!n->life || !n->life->configured || !n->diskless || n->view.primary || (n->peers | ID(n)) == world.nodes)
+		return false;
+	for_each_volume(v) {
+		u64 exposed = uuids_of(n, v)->exposed;
+		bool replaced = false, known = drbd_uuid_unset(exposed);
+
+		for_each_member(m) {
+			if (no_disk(m, v))
+				continue;
+			replaced |= m->replaced;
+			known = known || m->view.vol[v].disk < DRBD_D_INCONSISTENT || drbd_uuid_known(uuids_of(m, v), exposed);
+		}
+		if (replaced && !known)
+			return true;
+	}
+	return false;
+}
+
 /* The operator's part. A Primary that has been overtaken cannot reconnect, and may need force. */
 static void operate(bool keep_primary, bool force)
 {
@@ -163,6 +187,12 @@ static bool come_to_rest(bool keep_primary, const char *when)
 				break;
 			}
 		}
+		for_each_member(n)
+			if (round >= 2 && needs_restart(n) && !job_pending(n->life)) {
+				say(1, "-- n%d is restarted", n->id);
+				job_start(n->life, "down", node_down, NULL);
+				wait_for(why_busy, 60 * SEC);
+			}
 		operate(keep_primary, round >= 2);
 		why = wait_for(why_not_at_rest, round < 6 ? 8 * SEC : 60 * SEC);
 		if (world.ruined && round >= 3)

@@ -333,7 +333,7 @@ static void find_excuses(bool power_failure)
 	}
 }
 
-static const struct drbd_uuids *uuids_of(const struct node *n, int vol)
+const struct drbd_uuids *uuids_of(const struct node *n, int vol)
 {
 	struct drbd_device *dev = xa_load(&n->life->res->devices, vol);
 

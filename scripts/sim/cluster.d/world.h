@@ -381,6 +381,7 @@ struct repair {
 };
 
 u64 moment(void);
+const struct drbd_uuids *uuids_of(const struct node *n, int vol);
 void judge_observe(void);
 void judge_submit(struct io *io);
 void judge_complete(struct io *io, bool ok, const u8 *data);

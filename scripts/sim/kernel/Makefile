@@ -37,7 +37,7 @@ IN_DRIVER := $(KERNEL_C) -DSIM_IN_DRIVER $(if $(filter coverage,$(FLAVOR)),--cov
 LINK := $(CC) -no-pie -Wl,--gc-sections,-z,now $(if $(filter coverage,$(FLAVOR)),--coverage -u __gcov_dump)
 
 # Everything is built anew when this changes.
-SETTINGS := $(CC) $(KERNEL) $(BORROWED) $(BORROWED_CODE) $(SYSTEM)
+SETTINGS := $(CC) $(shell gcc --version | head -n 1) $(KERNEL) $(BORROWED) $(BORROWED_CODE) $(SYSTEM)
 ifneq ($(SETTINGS),$(file <$(OUT)/settings))
 $(shell mkdir -p $(OUT))
 $(file >$(OUT)/settings,$(SETTINGS))
