@@ -1402,6 +1402,9 @@ bool drbd_fence_peer(struct drbd_connection *conn)
 	}
 	code = drbd_run_fence_helper(conn);
 	code = drbd_fence_sync_targets(conn, &fc, code);
+	/* Do not resume with a new UUID that the other peers cannot get. */
+	if (fc.primary && fc.fencing == DRBD_FENCING_RESOURCE_AND_STONITH)
+		drbd_ping_peers(conn->res);
 	return drbd_fence_apply_exit_code(conn, code, connects);
 }
 
