@@ -577,10 +577,9 @@ struct drbd_resync_peers {
 	/*
 	 * Slots whose bits may stand for a newer write, so that the peer ack of
 	 * an older one must not clear them. These are the slots of our sync
-	 * sources and, as the peer acks of two Primaries can arrive in any
-	 * order, with two Primaries those of all peers that are not in
-	 * @targets. A target does not depend on our bit: our bitmap or
-	 * P_OUT_OF_SYNC has made it set its own, so it requests the block.
+	 * sources and, with two Primaries, all slots: the peer acks of one are
+	 * not ordered with the writes of the other. Even a sync target depends
+	 * on our bit until our bitmap or P_OUT_OF_SYNC has reached it.
 	 */
 	u32 kept_slots;
 };
@@ -594,6 +593,8 @@ static struct drbd_resync_peers drbd_resync_peers_of(struct drbd_device *dev)
 	bool running = false;
 	unsigned int c;
 
+	if (two_primaries)
+		peers.kept_slots = DRBD_BM_ALL_SLOTS;
 	for (c = 0; d >= 0 && c < s->nconn; c++) {
 		enum drbd_repl repl = drbd_state_pd(s, d, c)->old.repl;
 		int node = s->conn[c].node_id;
@@ -603,8 +604,6 @@ static struct drbd_resync_peers drbd_resync_peers_of(struct drbd_device *dev)
 
 		if (pd && drbd_peer_is_sync_target(pd))
 			peers.targets |= drbd_node_mask(node);
-		else if (two_primaries)
-			peers.kept_slots |= slot;
 		if (drbd_repl_is_target(repl) || repl == DRBD_R_WF_BITMAP_T ||
 		    repl == DRBD_R_STARTING_SYNC_T)
 			peers.kept_slots |= slot;
