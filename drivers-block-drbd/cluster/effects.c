@@ -147,6 +147,8 @@ static void drbd_state_refresh_peer(struct drbd_states *st,
 			!drbd_conn_is_84(pd->conn);
 	sp->lags = pd->uuids_valid && drbd_peer_lags_exposed(pd);
 	sp->stable = pd->uuids_valid && pd->uuids.flags & DRBD_UUID_FLAG_STABLE;
+	sp->served = pd->uuids_valid &&
+		     drbd_peer_is_served(&pd->uuids, st->s.node_id);
 	/* The next loss of a Primary needs a wait of its own. */
 	if (sp->old.repl != DRBD_R_OFF || drbd_state_peer_is_primary(&st->s)) {
 		pd->mirror_yields = false;

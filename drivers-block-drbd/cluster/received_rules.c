@@ -889,9 +889,7 @@ bool drbd_uuid_outdated_at_connect(const struct drbd_uuids *ids,
 				   enum drbd_disk told_disk, bool moved_on)
 {
 	const struct drbd_peer_uuids *view = env->peer[from].uuids;
-	/* A real mask has its high bits set; a Secondary may send 0. */
-	bool served = view->node_mask >> DRBD_NODES &&
-		      ~(view->node_mask | drbd_node_mask(ids->self));
+	bool served = drbd_peer_is_served(view, ids->self);
 
 	if (!drbd_uuid_outdated_by(ids, env, view->current_uuid))
 		return false;

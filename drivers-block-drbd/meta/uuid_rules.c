@@ -124,6 +124,14 @@ u64 drbd_peer_listed_nodes(const struct drbd_peer_uuids *view)
 	return view->bitmap_mask;
 }
 
+/* Do the weak nodes of a diskless peer leave a disk besides that of @self? */
+bool drbd_peer_is_served(const struct drbd_peer_uuids *view, int self)
+{
+	/* A real mask has its high bits set; a Secondary may send 0. */
+	return view->node_mask >> DRBD_NODES &&
+	       ~(view->node_mask | drbd_node_mask(self));
+}
+
 /*
  * Does the peer have generation @uuid or a descendant of it? Also true while it
  * is being resynced to one. Only its disk state tells if the data is usable.

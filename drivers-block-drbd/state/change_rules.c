@@ -717,15 +717,19 @@ static void consume_got_stable(const struct rule_ctx *at)
  * its bitmap, so a matching UUID does not make the disk UpToDate. Nor does it
  * if another connected Primary is diskless and has a different current UUID.
  *
- * If it has the same, see drbd_state_needs_resync(). But only wait for a resync
- * if there is a source. A Primary without one counts on this disk as it
- * connects, and starts a generation that an Outdated disk cannot adopt.
+ * If it has the same, see drbd_state_needs_resync(). A Primary that we are not
+ * connected to leaves this disk out of its writes too, and may only rotate its
+ * UUID later. But only stay Outdated if there is another disk. A Primary
+ * without one counts on this disk as it connects, and starts a generation that
+ * an Outdated disk cannot adopt.
  */
 static bool outdated_beside_primary(const struct rule_ctx *at)
 {
 	bool has_source = false;
 	unsigned int c;
 
+	if (at->s->weak && at->pd->served)
+		return true;
 	for (c = 0; c < at->s->nconn; c++) {
 		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
 		u64 uuid = pd->current_uuid;

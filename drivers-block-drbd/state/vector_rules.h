@@ -243,6 +243,7 @@ struct drbd_state_pd {
 	/* our UUID or stability has changed since the peer was last told */
 	bool uuids_stale;
 	bool stable; /* the peer's last UUID packet said that it is stable */
+	bool served; /* the diskless peer has reported access to another disk */
 	/* @new.replication once the peer becomes Inconsistent */
 	bool replicate_next;
 	/* @new.peer_replication once this node becomes Inconsistent */
