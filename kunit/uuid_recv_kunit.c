@@ -198,6 +198,33 @@ static void recv_fork_test(struct kunit *test)
 	KUNIT_EXPECT_NE(test, drbd_uuid_received(&f->ids, &f->env, 1, &ctx), DRBD_RECV_FORK);
 }
 
+/* Primary 2 has left Primary 1 behind at U before that one's B arrives. */
+static void recv_overtaken_test(struct kunit *test)
+{
+	struct drbd_uuid_recv_ctx ctx = { .two_primaries = true, .had_two_primaries = true };
+	struct fixture *f = setup(test, 0, A);
+	int n;
+
+	for (n = 1; n <= 2; n++) {
+		add_peer(f, n, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
+		f->env.peer[n].role = DRBD_ROLE_PRIMARY;
+	}
+	f->ids.creator = 2;
+	f->ids.previous = U;
+	f->ids.slots[1].uuid = U;
+	f->view[1].current_uuid = B;
+	f->view[1].history[0] = U;
+	f->view[1].flags = DRBD_UUID_FLAG_NEW_DATAGEN;
+	f->env.peer[2].disk = DRBD_D_OUTDATED;
+	KUNIT_EXPECT_EQ(test, drbd_uuid_received(&f->ids, &f->env, 1, &ctx), DRBD_RECV_FORK);
+	f->env.peer[2].disk = DRBD_D_DISKLESS;
+	KUNIT_EXPECT_NE(test, drbd_uuid_received(&f->ids, &f->env, 1, &ctx), DRBD_RECV_FORK);
+
+	/* Node 1 was left behind by a resync instead. */
+	f->ids.previous = 0;
+	KUNIT_EXPECT_EQ(test, drbd_uuid_received(&f->ids, &f->env, 1, &ctx), DRBD_RECV_FORK);
+}
+
 /*
  * Node 1 sends current UUID @told. @own is the local current or exposed UUID.
  * @todo omits DRBD_RECV_DETECT for a node with a disk; @proto defaults to 124.
@@ -936,6 +963,7 @@ static struct kunit_case recv_cases[] = {
 	KUNIT_CASE_PARAM(recv_keep_test, keep_gen_params),
 	KUNIT_CASE(recv_keep_several_test),
 	KUNIT_CASE(recv_fork_test),
+	KUNIT_CASE(recv_overtaken_test),
 	KUNIT_CASE_PARAM(recv_received_test, received_gen_params),
 	KUNIT_CASE(recv_target_claims_test),
 	KUNIT_CASE(recv_stale_reaction_test),

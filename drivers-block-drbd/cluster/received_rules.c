@@ -293,8 +293,10 @@ static bool uuid_rotation_forks(const struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, int from,
 				u64 last)
 {
+	const struct drbd_uuid_peer *creator = &env->peer[ids->creator];
 	const struct drbd_peer_uuids *view = env->peer[from].uuids;
 	u64 tracked = view->bitmap[ids->self];
+	u64 left = ids->slots[from].uuid;
 
 	if (env->disk != DRBD_D_UP_TO_DATE ||
 	    env->peer[from].disk == DRBD_D_INCONSISTENT ||
@@ -307,13 +309,20 @@ static bool uuid_rotation_forks(const struct drbd_uuids *ids,
 	/* Each lacks a UUID of the other. @tracked may outlast a resync. */
 	if (drbd_uuid_is_valid(tracked) && drbd_uuid_is_behind(ids, last))
 		return true;
+	/* @from has lost a Primary with a good disk. */
+	if (view->node_mask & drbd_uuid_good_primaries(env))
+		return true;
 	/*
-	 * Has @from lost a Primary with a good disk, or is it left behind? If
-	 * it was left with this very UUID, the packet has only been overtaken.
+	 * A diskless Primary has left @from behind while this packet was under
+	 * way, as it does when that disk fails. We have the writes of both.
 	 */
-	return view->node_mask & drbd_uuid_good_primaries(env) ||
-	       (ids->slots[from].uuid &&
-		!drbd_uuid_equal(ids->slots[from].uuid, view->current_uuid));
+	if (!tracked && drbd_peer_has_uuid(view, left) &&
+	    drbd_uuid_equal(left, ids->previous) &&
+	    creator->role == DRBD_ROLE_PRIMARY &&
+	    creator->disk < DRBD_D_OUTDATED)
+		return false;
+	/* If it was left with this UUID, the packet has only been overtaken. */
+	return left && !drbd_uuid_equal(left, view->current_uuid);
 }
 
 /*
