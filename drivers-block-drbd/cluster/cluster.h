@@ -307,6 +307,7 @@ void drbd_reconcile_peer_deleted(struct drbd_connection *lost);
 void drbd_reconcile_delay_promotion(struct drbd_connection *conn);
 int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag);
 void drbd_ping_weak_primaries(struct drbd_connection *conn, u64 weak);
+void drbd_decline_crossed_uuid(struct drbd_device *dev, u64 uuid);
 void drbd_note_skipped_uuid(struct drbd_peer_device *pd, u64 last);
 bool drbd_ping_weak_voters(struct drbd_peer_device *pd, u64 weak);
 bool drbd_must_meet_disk_first(struct drbd_peer_device *pd);

@@ -633,6 +633,27 @@ void drbd_ping_weak_primaries(struct drbd_connection *conn, u64 weak)
 }
 
 /*
+ * Our current UUID prevails over @uuid from another Primary. Our sync targets
+ * expect us to adopt that one, and would take it at the end of their resync.
+ */
+void drbd_decline_crossed_uuid(struct drbd_device *dev, u64 uuid)
+{
+	int node;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	dev->md_dirty |= drbd_uuid_push_history(&dev->uuids, uuid);
+	for (node = 0; node < DRBD_NODES; node++) {
+		struct drbd_peer_device *pd = drbd_device_peer(dev, node);
+
+		if (pd && drbd_peer_is_sync_target(pd)) {
+			pd->resync.todo |= DRBD_RESYNC_SEND_UUIDS;
+			drbd_resync_kick(pd, 0);
+		}
+	}
+}
+
+/*
  * The peer has gone from @last to our generation. @last may be from a second
  * Primary that was lost before we got it. Add it to the history, or that node
  * would be a sync target of the peer, but have a split brain with us.

@@ -751,8 +751,7 @@ static unsigned int drbd_adjust_uuid_actions(struct drbd_peer_device *pd,
 	    !drbd_uuid_left_by_one(pd, env, weak, &theirs) &&
 	    !theirs && drbd_uuid_rotation_crossed(&dev->uuids, env, node)) {
 		todo &= ~DRBD_RECV_NEW_CURRENT;
-		dev->md_dirty |=
-			drbd_uuid_push_history(&dev->uuids, got->current_uuid);
+		drbd_decline_crossed_uuid(dev, got->current_uuid);
 	}
 	if (drbd_conn_is_84(pd->conn))
 		todo = drbd_84_uuid_actions(pd, env, todo);
