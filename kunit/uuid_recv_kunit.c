@@ -782,6 +782,13 @@ static void recv_current_fork_test(struct kunit *test)
 	f->view[1].current_uuid = U;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_received_current(&f->ids, &f->env, 1, C, &weak),
 			DRBD_RECV_NEW_CURRENT);
+
+	/* An intentionally diskless node may have followed U unannounced. */
+	f->env.peer[1].disk = DRBD_D_DISKLESS;
+	f->env.peer[1].no_bitmap = true;
+	f->view[1].current_uuid = B;
+	KUNIT_EXPECT_EQ(test, drbd_uuid_received_current(&f->ids, &f->env, 1, C, &weak),
+			DRBD_RECV_NEW_CURRENT);
 }
 
 static bool no_disk_adopts(struct fixture *f, u64 uuid, u64 weak, bool was_up_to_date)

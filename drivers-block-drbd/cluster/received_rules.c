@@ -760,8 +760,12 @@ static bool new_current_forks(const struct drbd_uuids *ids,
 {
 	if (drbd_uuid_equal(last, ids->current_uuid))
 		return false;
-	/* It has missed the UUID of a Primary; see uuid_rotation_forks(). */
-	if (drbd_uuid_is_valid(last) &&
+	/*
+	 * It has missed the UUID of a Primary; see uuid_rotation_forks(). But a
+	 * node that never has a disk follows those without telling us, and
+	 * waits for a lost Primary to be outdated; see hold_for_lost_primary().
+	 */
+	if (drbd_uuid_is_valid(last) && !env->peer[from].no_bitmap &&
 	    weak & ~drbd_node_mask(from) & drbd_uuid_good_primaries(env))
 		return true;
 	/* A second Primary can leave a disk behind without a fork. */

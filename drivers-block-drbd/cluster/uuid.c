@@ -601,6 +601,7 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 
 	if (!drbd_peer_uuids_expected(pd->conn, &connecting))
 		return 0;
+	drbd_ping_weak_primaries(pd->conn, weak);
 	if (!connecting && !drbd_wait_uuids_unfrozen(pd))
 		return -EINTR;
 	spin_lock_irq(&st->lock);
