@@ -38,6 +38,7 @@ static void drbd_handshake_reset_volume(struct drbd_peer_device *pd)
 	pd->attach_uuid = 0;
 	pd->acked_uuid = 0;
 	pd->disk_failing = false;
+	pd->failed_uuid = 0;
 	pd->sizes_valid = false;
 	pd->consider_resync = false;
 	pd->attach_refused = false;
@@ -1216,6 +1217,8 @@ static bool drbd_peer_state_record(struct drbd_peer_device *pd,
 	if (state->disk != DRBD_D_UP_TO_DATE)
 		pd->target_until = 0;
 	pd->disk_failing = false;
+	if (state->disk > DRBD_D_FAILED)
+		pd->failed_uuid = 0;
 	/* Requests may wait for this P_STATE; see drbd_target_unaware(). */
 	pd->dev->io.valid = false;
 	drbd_req_kick_waiting(pd->dev);

@@ -94,12 +94,18 @@ static bool drbd_uuid_overtaken(const struct drbd_uuids *ids,
 /*
  * If the disk of a Primary fails while it stores a new UUID, that node sends it
  * like a diskless one, and lists itself as weak. Its disk may have the UUID all
- * the same. Returns the mask of @node if that is possible, and else 0.
+ * the same, but no later one. Returns the mask of @pd if its disk may have the
+ * UUID that it has just sent, and else 0.
  */
-static u64 drbd_uuid_failing_creator(const struct drbd_uuid_env *env, int node)
+static u64 drbd_uuid_failing_creator(struct drbd_peer_device *pd,
+				     const struct drbd_uuid_env *env)
 {
+	int node = pd->conn->node_id;
 	enum drbd_disk disk = env->peer[node].disk;
 
+	if (pd->failed_uuid &&
+	    !drbd_uuid_equal(pd->failed_uuid, pd->uuids.current_uuid))
+		return 0;
 	return disk == DRBD_D_UP_TO_DATE || disk == DRBD_D_FAILED ||
 	       disk == DRBD_D_DETACHING ? drbd_node_mask(node) : 0;
 }
@@ -159,7 +165,7 @@ static u64 drbd_uuid_left_by_one(struct drbd_peer_device *pd,
 		  (left & pd->dev->failing_creator &
 		   drbd_node_mask(ids->creator));
 	return (left & ~weak) |
-	       (disks & weak & drbd_uuid_failing_creator(env, from));
+	       (disks & weak & drbd_uuid_failing_creator(pd, env));
 }
 
 /* @last is the UUID that the peer had sent before P_CURRENT_UUID, or 0. */
@@ -218,8 +224,7 @@ static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 	if (!r.views_only) {
 		drbd_uuid_push_history(&dev->uuids, uuid);
 		dev->uuids.creator = ours ? dev->uuids.self : pd->conn->node_id;
-		dev->failing_creator =
-			drbd_uuid_failing_creator(&env, pd->conn->node_id);
+		dev->failing_creator = drbd_uuid_failing_creator(pd, &env);
 		dev->md_dirty = true;
 		/*
 		 * A diskless Primary does not track the writes that failed. A
@@ -602,6 +607,7 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 	if (!drbd_peer_uuids_expected(pd->conn, &connecting))
 		return 0;
 	drbd_ping_weak_primaries(pd->conn, weak);
+	drbd_new_uuid_wait_stored(pd, weak);
 	if (!connecting && !drbd_wait_uuids_unfrozen(pd))
 		return -EINTR;
 	spin_lock_irq(&st->lock);
@@ -620,6 +626,8 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 	drbd_uuid_announced(&dev->uuids, &env, node, uuid);
 	pd->disk_failing = env.peer[node].role == DRBD_ROLE_PRIMARY &&
 			   weak & drbd_node_mask(node);
+	if (pd->disk_failing && !pd->failed_uuid)
+		pd->failed_uuid = uuid;
 	until = atomic64_read(&pd->up_to_date_until);
 	was_good = time_before64(get_jiffies_64(), until);
 	/* Like a weak node, a sync target does not adopt the UUID. */
@@ -639,7 +647,7 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 	    !drbd_uuid_equal(uuid, dev->uuids.exposed)) {
 		dev->exposed.followed = uuid;
 		dev->exposed.followed_weak =
-			weak & ~drbd_uuid_failing_creator(&env, node);
+			weak & ~drbd_uuid_failing_creator(pd, &env);
 	}
 	drbd_note_peer_ahead(pd, env.disk, last);
 	spin_unlock_irq(&st->lock);
@@ -1406,8 +1414,10 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
 
 	if (!drbd_peer_uuids_expected(pd->conn, &connecting))
 		return 0;
-	if (uuids->flags & DRBD_UUID_FLAG_NEW_DATAGEN)
+	if (uuids->flags & DRBD_UUID_FLAG_NEW_DATAGEN) {
 		drbd_ping_weak_primaries(pd->conn, uuids->node_mask);
+		drbd_new_uuid_wait_stored(pd, uuids->node_mask);
+	}
 	if (!connecting && !drbd_wait_uuids_unfrozen(pd))
 		return -EINTR;
 	spin_lock_irq(&dev->res->st.lock);

@@ -294,6 +294,7 @@ void drbd_new_uuid_after_conn_loss(struct drbd_device *dev, bool rebooted);
 void drbd_outdate_disk(struct drbd_device *dev, const char *cause);
 void drbd_cancel_new_uuid(struct drbd_device *dev, u64 weak);
 bool drbd_new_uuid_succeeds(struct drbd_device *dev, u64 weak);
+void drbd_new_uuid_wait_stored(struct drbd_peer_device *pd, u64 weak);
 u64 drbd_write_uuid(struct drbd_device *dev, int writer);
 void drbd_new_uuid_used(struct drbd_device *dev, u64 uuid, u64 acked);
 void drbd_note_missed_write_84(struct drbd_device *dev);

@@ -342,6 +342,24 @@ bool drbd_new_uuid_succeeds(struct drbd_device *dev, u64 weak)
 	       !(weak & drbd_node_mask(ids->self));
 }
 
+static bool drbd_new_uuid_in_the_way(struct drbd_peer_device *pd, u64 weak)
+{
+	struct drbd_device *dev = pd->dev;
+
+	guard(spinlock_irq)(&dev->res->st.lock);
+	return pd->state.role == DRBD_ROLE_PRIMARY && dev->unannounced &&
+	       !drbd_new_uuid_succeeds(dev, weak);
+}
+
+/*
+ * If ours cannot be the successor, do not replace it before it is stored, for
+ * the same reason. Storing that of @pd would have to wait for this anyway.
+ */
+void drbd_new_uuid_wait_stored(struct drbd_peer_device *pd, u64 weak)
+{
+	wait_event(pd->dev->res->st.wait, !drbd_new_uuid_in_the_way(pd, weak));
+}
+
 /*
  * Mask of the peers that are meant to have a disk, but are not connected or
  * have a disk state below @least.
@@ -506,6 +524,7 @@ static bool drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 	drbd_md_sync(dev);
 	scoped_guard(spinlock_irq, &st->lock)
 		dev->unannounced = 0;
+	wake_up_all(&st->wait);
 	if (drbd_new_uuid_revert(dev, old))
 		return true;
 	drbd_info(dev, "new current UUID %016llX\n", dev->uuids.current_uuid);

@@ -563,6 +563,8 @@ struct drbd_connection {
  * @target_until: until then, in jiffies, the P_STATE can be in transit that
  *   shows that a transaction has made the peer a sync target, or that it is
  *   Behind; 0 if none is due
+ * @failed_uuid: the first UUID that has set @disk_failing since the peer last
+ *   reported a working disk, or 0
  * @disk_failing: since its last P_STATE, the peer has sent P_CURRENT_UUID as a
  *   Primary that lists itself as weak
  * @told_primary: the last P_STATE sent said that we are Primary; under
@@ -642,6 +644,7 @@ struct drbd_peer_device {
 	u64 attach_uuid;
 	u64 acked_uuid;
 	u64 target_until;
+	u64 failed_uuid;
 	bool disk_failing;
 	bool told_primary;
 	bool sizes_primary;
