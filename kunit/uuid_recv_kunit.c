@@ -125,6 +125,25 @@ static void recv_keep_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->view[1].current_uuid, T);
 }
 
+/* An Inconsistent peer may answer our attach before our disk is Negotiating. */
+static void recv_keep_attaching_test(struct kunit *test)
+{
+	struct fixture *f = setup(test, 0, A);
+
+	f->env.role = DRBD_ROLE_PRIMARY;
+	f->env.disk = DRBD_D_DISKLESS;
+	f->ids.exposed = U;
+	add_peer(f, 1, DRBD_D_INCONSISTENT, DRBD_R_ESTABLISHED);
+	add_peer(f, 2, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
+	f->env.peer[2].remote_read = true;
+	f->view[1].current_uuid = U;
+	drbd_uuid_store(&f->ids, &f->env, 1, packet(f, T, 3), U, false);
+	KUNIT_EXPECT_EQ(test, f->view[1].current_uuid, U);
+	f->env.disk = DRBD_D_ATTACHING;
+	drbd_uuid_store(&f->ids, &f->env, 1, packet(f, T, 3), U, false);
+	KUNIT_EXPECT_EQ(test, f->view[1].current_uuid, T);
+}
+
 /* A diskless Primary has gone from T through B and C to U. */
 static void recv_keep_several_test(struct kunit *test)
 {
@@ -968,6 +987,7 @@ static void uuid_outdated_at_connect_test(struct kunit *test)
 static struct kunit_case recv_cases[] = {
 	KUNIT_CASE(recv_store_test),
 	KUNIT_CASE_PARAM(recv_keep_test, keep_gen_params),
+	KUNIT_CASE(recv_keep_attaching_test),
 	KUNIT_CASE(recv_keep_several_test),
 	KUNIT_CASE(recv_fork_test),
 	KUNIT_CASE(recv_overtaken_test),

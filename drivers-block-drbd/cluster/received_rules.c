@@ -50,7 +50,7 @@ static bool peer_adopts_uuid(const struct drbd_uuid_env *env,
 	if (peer->disk != DRBD_D_INCONSISTENT)
 		return peer->disk == DRBD_D_UP_TO_DATE ||
 		       peer->disk == DRBD_D_UNKNOWN;
-	return env->disk != DRBD_D_NEGOTIATING &&
+	return !drbd_uuid_attaching(env) &&
 	       !(peer->uuids->flags & ~got->flags &
 		 DRBD_UUID_FLAG_SYNC_TARGET) &&
 	       drbd_uuid_data_accessible(env);

@@ -237,7 +237,7 @@ u64 drbd_diskless_rotate_uuid(struct drbd_uuids *ids, struct drbd_uuid_env *env,
 		    env->disk >= DRBD_D_INCONSISTENT)
 			continue;
 		/* The attach compares with this peer's actual current UUID. */
-		if (env->disk == DRBD_D_NEGOTIATING &&
+		if (drbd_uuid_attaching(env) &&
 		    env->peer[n].disk == DRBD_D_INCONSISTENT)
 			continue;
 		/* Outdated and Consistent peers get it, but do not adopt it. */

@@ -100,6 +100,12 @@ static inline bool drbd_uuid_connected(const struct drbd_uuid_peer *peer)
 	return peer->configured && peer->repl >= DRBD_R_ESTABLISHED;
 }
 
+/* Peers can answer an attach before the local disk is Negotiating. */
+static inline bool drbd_uuid_attaching(const struct drbd_uuid_env *env)
+{
+	return env->disk == DRBD_D_ATTACHING || env->disk == DRBD_D_NEGOTIATING;
+}
+
 bool drbd_uuid_push_history(struct drbd_uuids *ids, u64 uuid);
 bool drbd_uuid_in_history(const u64 *history, u64 uuid);
 u64 drbd_peer_listed_nodes(const struct drbd_peer_uuids *view);
