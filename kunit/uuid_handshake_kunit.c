@@ -484,6 +484,24 @@ static void handshake_unused_wait_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, r.notices, DRBD_HS_MAYBE_UNUSED);
 }
 
+/* A disk that cannot tell whether its generation is unused waits for one that can. */
+static void handshake_unused_copy_test(struct kunit *test)
+{
+	static const struct hs_row split = { "", "C=a H=c", "C=b B=c", .proto = 124 };
+	struct drbd_handshake *h = make_handshake(test, &split);
+	struct drbd_handshake_result r;
+
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.outcome, DRBD_OUTCOME_DISCONNECT);
+	h->sb.quorum = true;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.outcome, RETRY);
+	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_NONE);
+	h->revert_overdue = true;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.outcome, DRBD_OUTCOME_DISCONNECT);
+}
+
 /* A third disk is waited for without a limit, unless both have a weak quorum. */
 static void handshake_weak_quorum_wait_test(struct kunit *test)
 {
@@ -1427,6 +1445,7 @@ static struct kunit_case handshake_cases[] = {
 	KUNIT_CASE(handshake_attach_idle_primary_test),
 	KUNIT_CASE(handshake_attach_good_secondary_test),
 	KUNIT_CASE(handshake_unused_wait_test),
+	KUNIT_CASE(handshake_unused_copy_test),
 	KUNIT_CASE(handshake_weak_quorum_wait_test),
 	KUNIT_CASE(handshake_weak_quorum_policy_test),
 	KUNIT_CASE(handshake_two_disks_test),

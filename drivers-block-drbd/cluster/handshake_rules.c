@@ -993,7 +993,7 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 		/* Ours is unused if the peer has yet to confirm it. */
 		if (confirmed && drbd_peer_has_uuid(c->view, confirmed))
 			r->d.fix = DRBD_FIX_REVERT_SELF;
-		else if (split && contested && c->connecting &&
+		else if (split && guarded && c->connecting &&
 			 !h->revert_overdue)
 			r->notices |= DRBD_HS_MAYBE_UNUSED;
 		else
