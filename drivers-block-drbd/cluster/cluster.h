@@ -343,6 +343,7 @@ void drbd_exposed_go_back(struct drbd_device *dev, u64 uuid);
 bool drbd_peer_tagged_stale(struct drbd_peer_device *pd);
 bool drbd_exposed_resume(struct drbd_peer_device *pd);
 bool drbd_exposed_yield(struct drbd_peer_device *pd);
+void drbd_learn_superseded_uuid(struct drbd_peer_device *pd);
 bool drbd_data_worth_a_reconnect(struct drbd_device *dev);
 void drbd_note_raised_rival(struct drbd_device *dev, int node, int primary);
 bool drbd_rival_report_pending(struct drbd_device *dev);

@@ -1007,6 +1007,8 @@ static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 	}
 	if (r.d.fix == DRBD_FIX_REVERT_SELF)
 		drbd_handshake_reverted(pd);
+	else if (r.outcome == DRBD_OUTCOME_RETRY)
+		drbd_learn_superseded_uuid(pd);
 	if (!drbd_handshake_arm_relabel(pd, relabel)) {
 		drbd_info(pd, "must be sent a different UUID; reconnecting\n");
 		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);

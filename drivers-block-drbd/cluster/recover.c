@@ -412,6 +412,47 @@ noinline_for_stack bool drbd_exposed_yield(struct drbd_peer_device *pd)
 }
 
 /*
+ * A node that goes back from an unused generation keeps that UUID in its
+ * history, and so overwrites a disk that it has resynced to it. But that disk
+ * stays Inconsistent until it is connected to the Primary, which would see a
+ * split brain. So take such a UUID over from the history of a disk of our own
+ * generation. The next handshake then starts a full resync.
+ */
+void drbd_learn_superseded_uuid(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_uuids *ids = &dev->uuids;
+	struct drbd_uuid_env env;
+	u64 uuid;
+	int n;
+
+	guard(spinlock_irq)(&dev->res->st.lock);
+	drbd_volume_uuid_env(dev, &env);
+	uuid = pd->uuids.current_uuid;
+	if (env.disk != DRBD_D_UP_TO_DATE || !pd->uuids_valid ||
+	    pd->state.disk != DRBD_D_INCONSISTENT ||
+	    pd->uuids.flags & DRBD_UUID_FLAG_SYNC_TARGET ||
+	    !drbd_uuid_is_behind(ids, uuid) ||
+	    drbd_peer_has_uuid(&pd->uuids, ids->current_uuid))
+		return;
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *peer = &env.peer[n];
+
+		if (!drbd_uuid_connected(peer) || !peer->uuids ||
+		    peer->disk != DRBD_D_UP_TO_DATE ||
+		    !drbd_uuid_equal(peer->uuids->current_uuid,
+				     ids->current_uuid) ||
+		    !drbd_uuid_in_history(peer->uuids->history, uuid))
+			continue;
+		/* Our bitmap does not cover the writes of that generation. */
+		drbd_bm_mark_partial_nodes(dev,
+					   drbd_node_mask(pd->conn->node_id));
+		dev->md_dirty |= drbd_uuid_push_history(ids, uuid);
+		return;
+	}
+}
+
+/*
  * Is this volume without data, and may a connection be dropped to get it? Not
  * if that could fail the requests of another volume, which still works.
  */
