@@ -629,24 +629,56 @@ static void drbd_effect_clear_bitmap(struct drbd_peer_device *pd)
 	mutex_unlock(&dev->generation);
 }
 
+/*
+ * Send the UUIDs between that of the peer, @from, and the exposed one. A disk
+ * that was left behind with one of them must find it in the peer's history.
+ */
+static noinline_for_stack void
+drbd_send_skipped_uuids(struct drbd_peer_device *pd, u64 from)
+{
+	struct drbd_device *dev = pd->dev;
+	u64 uuids[DRBD_MAX_PREDECESSORS], weak;
+	struct drbd_uuid_env env;
+	int n = 0;
+
+	guard(mutex)(&pd->state_mutex);
+	scoped_guard(spinlock_irq, &dev->res->st.lock) {
+		memcpy(uuids, dev->exposed.predecessors, sizeof(uuids));
+		drbd_volume_uuid_env(dev, &env);
+		/* Their confirmations must not set the view back. */
+		pd->told.current_uuid = dev->uuids.exposed;
+	}
+	weak = drbd_uuid_weak_nodes(&env, dev->res->node_id);
+	while (!drbd_uuid_equal(uuids[n], from)) {
+		if (++n == DRBD_MAX_PREDECESSORS)
+			return;
+	}
+	while (n--)
+		drbd_send_current_uuid(pd, uuids[n], weak);
+}
+
 /* Let the peer catch up with the exposed UUID; see DRBD_EXPOSED_RELABEL. */
 static void drbd_relabel_peer_generation(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
 	struct drbd_state_pd *sp;
 	bool armed;
+	u64 from;
 
 	spin_lock_irq(&st->lock);
 	sp = drbd_pd_state(pd);
 	armed = sp && sp->predecessor_armed;
+	from = pd->uuids.current_uuid;
 	if (armed) {
 		sp->predecessor_armed = false;
 		pd->dev->exposed.offers[pd->conn->node_id] = 0;
 		drbd_peer_uuids_advance(&pd->uuids, pd->dev->uuids.exposed);
 	}
 	spin_unlock_irq(&st->lock);
-	if (armed)
-		drbd_send_uuids(pd, 0);
+	if (!armed)
+		return;
+	drbd_send_skipped_uuids(pd, from);
+	drbd_send_uuids(pd, 0);
 }
 
 static void drbd_effect_clear_susp_uuid(struct drbd_states *st)
