@@ -41,6 +41,18 @@ static bool drbd_peer_has_disk(struct drbd_peer_device *pd)
 	return sp && sp->old.disk > DRBD_D_FAILED;
 }
 
+/*
+ * Is the peer's disk older than ours, and not UpToDate? A resync from it brings
+ * no usable data, but leaves our UUID in the history of the older generation.
+ * The nodes that still have that UUID would then report a split brain.
+ */
+static bool drbd_source_is_stale(struct drbd_peer_device *pd)
+{
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	return pd->uuids_valid && !drbd_conn_is_84(pd->conn) &&
+	       pd->state.disk < DRBD_D_UP_TO_DATE && drbd_source_is_older(pd);
+}
+
 static bool drbd_resync_is_starting(struct drbd_peer_device *pd)
 {
 	enum drbd_repl repl = drbd_peer_repl(pd);
@@ -79,6 +91,8 @@ static int drbd_invalidate_start_resync(struct drbd_cmd *cmd,
 	/* The state rules would silently drop such a resync. */
 	if (!drbd_peer_has_disk(pd))
 		return DRBD_SS_NO_REMOTE_DISK;
+	if (target && drbd_source_is_stale(pd))
+		return DRBD_SS_NO_UP_TO_DATE_DISK;
 	if (!all && pd->conn->link.version < DRBD_PROTO_KEEP_BITS) {
 		drbd_cmd_text(cmd, "Need protocol level 120 to initiate bitmap based resync");
 		return DRBD_ERR_APV_TOO_LOW;
