@@ -22,6 +22,7 @@ static bool in_minority[VOLUMES];	/* nodes have voted for a write that they did 
 static bool used_in_minority[VOLUMES];	/* likewise for any request, completed or not, which is enough to start a generation */
 static bool forked[VOLUMES];	/* a stale node has started a generation too; only a split brain is excused by that */
 static u32 cut_off[VOLUMES];	/* nodes that a Primary is going to leave behind, as it was writing when their link failed */
+static u32 failed_without[VOLUMES];	/* nodes that a Primary has left behind when its disk failed, even if idle; including itself */
 static const char *unguarded;	/* why quorum or fencing cannot keep an old node from taking over any more */
 
 /* A clock that orders all that the judge sees, even within one instant. */
@@ -359,6 +360,7 @@ static void observe_volume(struct node *n, int v)
 	struct replica *r = &n->vol[v];
 
 	r->failed_last |= r->faulty && r->io_error && r->up_to_date && view->disk == DRBD_D_INCONSISTENT && has_newest_alone(n, v);
+	failed_without[v] |= r->up_to_date && n->view.primary && view->disk == DRBD_D_FAILED && good_disks_of(n, v) ? ~n->view.connected : 0;
 	r->up_to_date = view->disk == DRBD_D_UP_TO_DATE;
 	r->failed_last &= !r->up_to_date;
 	if (view->disk <= DRBD_D_INCONSISTENT && view->disk != DRBD_D_ATTACHING && view->disk != DRBD_D_NEGOTIATING)
@@ -532,13 +534,11 @@ static void expire_excuses(void)
 	world.split_brain = false;
 	for_each_volume(v) {
 		diverged[v] = forked[v] = in_minority[v] = used_in_minority[v] = false;
+		raised[v] = raised_without[v] = cut_off[v] = failed_without[v] = 0;
 		/* If two Primaries have left each other behind, there was no current disk to catch up with. */
 		for_each_member(n)
 			n->vol[v].behind = n->vol[v].catching_up = false;
 	}
-	memset(raised, 0, sizeof(raised));
-	memset(raised_without, 0, sizeof(raised_without));
-	memset(cut_off, 0, sizeof(cut_off));
 	new_generation_lost = false;
 	unsent_uuid = 0;
 	unguarded = NULL;
@@ -681,6 +681,8 @@ void judge_power_off(struct node *n)
 				unsent_uuid |= ID(n);
 				new_generation_lost |= world.max_protocol < 124 || PROTOCOL == DRBD_PROTOCOL_A ||
 						       world.net_conf.two_primaries;
+				for_each_id(third, world.res_opts.quorum == 1 ? world.nodes & ~(ID(n) | ID(m)) : 0)
+					new_generation_lost |= !no_disk(world.node[third], v);
 			}
 	}
 	for_each_io(io)
@@ -787,8 +789,7 @@ void judge_detach_ended(struct node *n, int vol)
 
 void judge_split_brain(struct node *n, int peer, bool by_policy)
 {
-	bool real = world.ruined || (new_generation_lost && (!guarded() || world.max_protocol < 124));
-	bool by_role;
+	bool by_role, real = world.ruined || (new_generation_lost && (!guarded() || world.max_protocol < 124));
 
 	judge_observe();
 	/* Only discard-secondary does not depend on after-sb-0pri. */
@@ -1035,6 +1036,7 @@ static void note_use(const struct io *io)
 	}
 	forked[io->vol] |= used_in_minority[io->vol] && stale(n, io->vol);
 	forked[io->vol] |= !guarded() && raised_without[io->vol] & ID(n) && raised[io->vol] & ~(n->view.connected | ID(n));
+	forked[io->vol] |= !guarded() && good(n, io->vol) && !(good_disks_of(n, io->vol) & ~failed_without[io->vol]);
 	forked[io->vol] |= !guarded() && cut_off[io->vol] & good_disks_of(n, io->vol) && other_primary_exists(n);
 	for_each_id(id, world.res_opts.quorum && n->view.vol[io->vol].quorum ? n->view.connected | ID(n) : 0)
 		if (!no_disk(world.node[id], io->vol) &&
