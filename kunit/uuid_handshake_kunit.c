@@ -652,6 +652,13 @@ static void handshake_invalidated_unused_test(struct kunit *test)
 	/* Without quorum, no Inconsistent disk does. */
 	drbd_uuid_handshake(h, &r);
 	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_REVERT_SELF);
+	/* A good third disk resyncs ours instead, unless it lacks that UUID too. */
+	h->has_data = true;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_NONE);
+	h->peers_lag = true;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_REVERT_SELF);
 	h->sb.quorum = true;
 	h->peer_included = true;
 	drbd_uuid_handshake(h, &r);

@@ -295,6 +295,7 @@ bool drbd_compare_waits(struct drbd_peer_device *pd, enum drbd_disk disk);
 bool drbd_handshake_refuses_attach(struct drbd_peer_device *pd);
 enum drbd_strategy drbd_handshake_strategy(struct drbd_peer_device *pd,
 					   struct drbd_handshake *h);
+bool drbd_reconnect_to_revert(struct drbd_peer_device *pd);
 void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind);
 void drbd_find_sync_source(struct drbd_device *dev);
 

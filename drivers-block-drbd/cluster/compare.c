@@ -95,6 +95,21 @@ static bool drbd_stale_source_exists(const struct drbd_peer_device *pd,
 	return false;
 }
 
+/* May an UpToDate peer have the generation @uuid, or a later one? */
+static bool drbd_good_peer_has_uuid(const struct drbd_uuid_env *env, u64 uuid)
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *peer = &env->peer[n];
+
+		if (peer->configured && peer->disk == DRBD_D_UP_TO_DATE &&
+		    (!peer->uuids || drbd_peer_has_uuid(peer->uuids, uuid)))
+			return true;
+	}
+	return false;
+}
+
 static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 					struct drbd_handshake *h)
 {
@@ -154,6 +169,7 @@ static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 	h->peer_forks = drbd_uuid_peer_forks(&dev->uuids, &env, &pd->uuids,
 					     h->peer_role == DRBD_ROLE_PRIMARY);
 	h->has_data = drbd_uuid_data_accessible(&env);
+	h->peers_lag = h->stable && !drbd_good_peer_has_uuid(&env, h->c.self);
 	h->last_disk = drbd_uuid_last_disk(&env);
 	h->early = READ_ONCE(conn->handshakes) <= EARLY_HANDSHAKES;
 	h->dry_run = h->c.connecting && drbd_handshake_is_dry_run(conn);
@@ -489,6 +505,33 @@ static bool drbd_connect_reverts(struct drbd_handshake *h)
 	drbd_uuid_handshake(h, &r);
 	h->c.connecting = false;
 	return r.d.fix == DRBD_FIX_REVERT_SELF;
+}
+
+/*
+ * Call before asking @pd to compare UUIDs. An Inconsistent disk with an unused
+ * UUID would become the source, and make the good disk Inconsistent too. Only a
+ * handshake can revert that UUID, so reconnect instead and return true.
+ */
+bool drbd_reconnect_to_revert(struct drbd_peer_device *pd)
+{
+	struct drbd_handshake *h __free(kfree) =
+		kmalloc_obj(*h, GFP_NOIO | __GFP_NOFAIL);
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+
+	scoped_guard(spinlock_irq, &st->lock) {
+		if (st->s.old.role != DRBD_ROLE_SECONDARY || !pd->uuids_valid ||
+		    drbd_pd_repl(pd) != DRBD_R_ESTABLISHED ||
+		    drbd_req_disk(dev) != DRBD_D_INCONSISTENT)
+			return false;
+		drbd_handshake_init_compare(pd, h);
+		/* A handshake sends our UUIDs anew. */
+		h->c.sent = false;
+		if (!drbd_connect_reverts(h))
+			return false;
+	}
+	drbd_reconnect(pd->conn, "our current UUID is unused");
+	return true;
 }
 
 /*

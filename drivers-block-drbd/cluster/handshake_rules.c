@@ -795,9 +795,13 @@ static bool inconsistent_disk_yields(const struct drbd_handshake *h)
 		return true;
 	if (h->disk != DRBD_D_INCONSISTENT || h->is_target)
 		return false;
-	/* A resync from a peer would not end without the link to its Primary. */
-	if (h->has_data && (h->role == DRBD_ROLE_PRIMARY ||
-			    h->peer_role != DRBD_ROLE_PRIMARY))
+	/*
+	 * A good peer resyncs us, unless it lacks our UUID too. That resync
+	 * would not end without the link to its Primary.
+	 */
+	if (h->has_data &&
+	    (h->role == DRBD_ROLE_PRIMARY ||
+	     (h->peer_role != DRBD_ROLE_PRIMARY && !h->peers_lag)))
 		return false;
 	if (!h->sb.quorum || h->peer_included || h->sb.peer_quorate)
 		return true;

@@ -691,7 +691,8 @@ void drbd_resync_request_work(struct work_struct *work)
 	drbd_resync_differing_peers(dev);
 	if (!drbd_uuids_frozen(dev))
 		pd = drbd_resync_request_get_source(dev, &remind);
-	if (pd && !(remind && drbd_bitmap_give_up(pd))) {
+	if (pd && !(remind && drbd_bitmap_give_up(pd)) &&
+	    !drbd_reconnect_to_revert(pd)) {
 		drbd_info(pd, "asking for a resync\n");
 		if (drbd_conn_is_84(pd->conn)) {
 			drbd_84_request_resync(pd);

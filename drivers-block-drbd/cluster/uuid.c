@@ -1464,6 +1464,9 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
 		drbd_expose_later_uuid(dev);
 	if (todo & DRBD_RECV_RAISE_PEER && !connecting)
 		drbd_set_peer_up_to_date(pd);
+	if (todo & (DRBD_RECV_REPLY | DRBD_RECV_REPLY_DISKS) &&
+	    drbd_reconnect_to_revert(pd))
+		return 0;
 	if (todo & DRBD_RECV_REPLY && READ_ONCE(pd->claim_later))
 		drbd_prepare_got_stable(pd);
 	if (todo & DRBD_RECV_REPLY)
