@@ -4,6 +4,7 @@
 
 #include "meta/uuid_rules.h"
 #include "resync/exchange_rules.h"
+#include "state/vector_rules.h"
 
 static void unpause_job(struct life *life, void *force)
 {
@@ -135,7 +136,15 @@ static void operate(bool keep_primary, bool force)
 	}
 }
 
-/* As "All disks Outdated" in guarantees.rst says. This excuses nothing: no write may be missing afterwards. */
+/* This excuses nothing: no write may be missing afterwards. */
+static void force_once(struct node *n)
+{
+	world.may_force = false;
+	job_start(n->life, "primary", force_job, NULL);
+	wait_for(why_busy, 60 * SEC);
+}
+
+/* As "All disks Outdated" in guarantees.rst says */
 static void force_primary(void)
 {
 	struct node *chosen = NULL;
@@ -153,8 +162,96 @@ static void force_primary(void)
 	if (!chosen)
 		return;
 	say(1, "-- all disks are Outdated; n%d is promoted by force", chosen->id);
-	job_start(chosen->life, "primary", force_job, NULL);
-	wait_for(why_busy, 60 * SEC);
+	force_once(chosen);
+}
+
+static u32 trusted[VOLUMES];	/* the last disks that a Primary has taken for UpToDate */
+
+/* What the operator finds in the log of @n */
+void note_state_change(struct node *n, const struct drbd_state_vector *s)
+{
+	for (unsigned int d = 0; d < s->ndev; d++) {
+		enum drbd_disk was = s->dev[d].old.disk, is = s->dev[d].new.disk;
+		u32 good = is == DRBD_D_UP_TO_DATE ? ID(n) : 0, sources = 0;
+		struct replica *r = &n->vol[s->dev[d].volume];
+
+		for (unsigned int c = 0; c < s->nconn; c++) {
+			const struct drbd_pd_vals *pd = &drbd_state_pd(s, d, c)->new;
+
+			good |= pd->disk == DRBD_D_UP_TO_DATE ? 1U << s->conn[c].node_id : 0;
+			sources |= drbd_repl_is_target(pd->repl) ? 1U << s->conn[c].node_id : 0;
+		}
+		if (s->new.role == DRBD_ROLE_PRIMARY && good)
+			trusted[s->dev[d].volume] = good;
+		/* It may have adopted a UUID since the judge last saw it good. */
+		if (was >= DRBD_D_CONSISTENT && is < DRBD_D_CONSISTENT)
+			r->good_uuid = s->dev[d].current_uuid;
+		if (max(was, is) <= DRBD_D_INCONSISTENT)
+			continue;
+		r->source = sources;
+		r->passed_on = was == DRBD_D_UP_TO_DATE && is == DRBD_D_INCONSISTENT && r->io_error && !r->source;
+	}
+}
+
+/* Has the disk of @n been good since it was created, and has no other one a later generation? */
+static bool has_newest_uuid(const struct node *n, int vol)
+{
+	u64 uuid = uuids_of(n, vol)->current_uuid;
+
+	for_each_member(m)
+		if (!no_disk(m, vol) && !drbd_uuid_equal(uuids_of(m, vol)->current_uuid, uuid) && drbd_uuid_known(uuids_of(m, vol), uuid))
+			return false;
+	return n->vol[vol].last_good;
+}
+
+static bool goes_before(const struct node *a, const struct node *b, int vol)
+{
+	if (!(trusted[vol] & ID(a)) != !(trusted[vol] & ID(b)))
+		return trusted[vol] & ID(a);
+	if (a->vol[vol].passed_on != b->vol[vol].passed_on)
+		return b->vol[vol].passed_on;
+	return a->vol[vol].last_good > b->vol[vol].last_good;
+}
+
+/* "A resync without a good source": the disk to promote by force, if that is how @vol has lost its last good one */
+static u32 disk_to_force(int vol)
+{
+	const struct node *best = NULL;
+	u32 lost = 0, sources = 0;
+
+	for_each_member(n) {
+		const struct replica *r = &n->vol[vol];
+
+		if (n->view.vol[vol].disk > DRBD_D_OUTDATED)
+			return 0;
+		if (no_disk(n, vol))
+			continue;
+		lost |= r->passed_on || !r->last_good ? ID(n) : 0;
+		sources |= r->last_good ? r->source : 0;
+		if (has_newest_uuid(n, vol) && (!best || goes_before(n, best, vol)))
+			best = n;
+	}
+	return best && (best->vol[vol].passed_on || sources & lost) ? ID(best) : 0;
+}
+
+/* A promotion covers all volumes, so one node has to be right for each. All nodes are connected. */
+static struct node *node_to_force(void)
+{
+	u32 nodes = world.nodes;
+	bool needed = false;
+
+	for_each_member(n)
+		if (!n->life || !n->life->configured || n->view.connected != n->peers || needs_adjust(n))
+			return NULL;
+	for_each_volume(v) {
+		u32 good = 0;
+
+		for_each_member(n)
+			good |= n->view.vol[v].disk == DRBD_D_UP_TO_DATE ? ID(n) : 0;
+		needed |= !good;
+		nodes &= good ?: disk_to_force(v);
+	}
+	return needed && nodes ? world.node[__ffs(nodes)] : NULL;
 }
 
 static const char *bits_class;
@@ -164,6 +261,7 @@ static char bits_detail[300];
 static bool come_to_rest(bool keep_primary, const char *when)
 {
 	const char *why = NULL;
+	struct node *chosen;
 
 	say(1, "-- %s", when);
 	for (int round = 0; round < 7 && !world.split_brain; round++) {
@@ -218,6 +316,14 @@ static bool come_to_rest(bool keep_primary, const char *when)
 		if (keep_primary)
 			return true;
 		force_primary();
+		return come_to_rest(false, "after primary --force");
+	}
+	chosen = why && world.may_force && !why_busy() ? node_to_force() : NULL;
+	if (chosen) {
+		if (keep_primary)
+			return true;
+		say(1, "-- no resync has a source; n%d is promoted by force", chosen->id);
+		force_once(chosen);
 		return come_to_rest(false, "after primary --force");
 	}
 	if (!why && keep_primary && judge_resync_awaits_demotion())

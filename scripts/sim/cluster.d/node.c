@@ -275,8 +275,10 @@ static void state_changed(struct drbd_resource *res, const struct drbd_state_vec
 	if (life && life->res == res && ++life->events > res->st.changes)
 		failure("state event before its change", "%s reports a state that it does not have yet", life->name);
 	judge_observe();
-	if (life && life->res == res && !life->dead)
+	if (life && life->res == res && !life->dead) {
 		judge_state_change(life->node, snap);
+		note_state_change(life->node, snap);
+	}
 	driver_events->state_change(res, snap);
 }
 

@@ -1050,7 +1050,7 @@ static const struct verb verbs[] = {
 	{ "allow", "w", "torn blocks; lossy: a failed flush drops the cache; overlap of requests; reckless: the last good disk may fail; "
 	  "blind: fence-peer does not check that its node has good data; "
 	  "recovery: the judge starts over after primary --force, instead of giving up; "
-	  "force: the operator at the end follows \"All disks Outdated\"", do_allow, .setup = true },
+	  "force: the operator at the end follows \"All disks Outdated\" and \"A resync without a good source\"", do_allow, .setup = true },
 	{ "start", " [day0] [sync] [invalidate]",
 	  "create, connect, and skip the initial sync, or only begin it; invalidate: as with 8.4", do_start },
 	{ "wait", "#", "ms", do_wait },

@@ -75,6 +75,8 @@ struct replica {
 	bool outdated;			/* by a command; only a new handshake undoes that */
 	bool io_error;			/* @faulty because a request has failed */
 	bool failed_last;		/* Inconsistent by an I/O error, when it was the last UpToDate disk */
+	bool passed_on;			/* Inconsistent by an I/O error, last or not */
+	u32 source;			/* the node whose resync has made it Inconsistent */
 	bool crashed_primary;		/* lost power as Primary, and has not been in sync with all peers since */
 	bool needs_resync;		/* has become Inconsistent, and no resync has ended since */
 	bool set_aside;			/* see judge_set_aside(); until it is attached again */
@@ -253,6 +255,7 @@ void world_blackout(void);
 void world_heal(void);
 
 /* end.c */
+void note_state_change(struct node *n, const struct drbd_state_vector *s);
 void schedule_end(void);
 
 /* hostile.c */
