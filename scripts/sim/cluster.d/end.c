@@ -4,6 +4,7 @@
 
 #include "meta/uuid_rules.h"
 #include "resync/exchange_rules.h"
+#include "state/quorum_rules.h"
 #include "state/vector_rules.h"
 
 static void unpause_job(struct life *life, void *force)
@@ -114,6 +115,26 @@ static bool needs_restart(const struct node *n)
 			return true;
 	}
 	return false;
+}
+
+/*
+ * Blocks of a failed write are marked, and quorum-minimum-redundancy cannot spare a disk for their resync. A discard succeeds even if
+ * it has failed on one disk.
+ */
+static bool resync_awaits_demotion(void)
+{
+	int needed = world.res_opts.quorum_min_redundancy, disks = 0;
+	bool primary = false, failed = false;
+
+	for_each_member(n) {
+		disks += !n->diskless;
+		primary |= n->view.primary && !n->diskless;
+	}
+	for_each_io(w)
+		failed |= (!w->acked && w->kind != IO_READ) || w->kind == IO_DISCARD;
+	if (needed == DRBD_QUORUM_MAJORITY)
+		needed = disks / 2 + 1;
+	return primary && failed && world.res_opts.quorum && needed >= disks && marked_sectors();
 }
 
 /* The operator's part. A Primary that has been overtaken cannot reconnect, and may need force. */
@@ -326,7 +347,7 @@ static bool come_to_rest(bool keep_primary, const char *when)
 		force_once(chosen);
 		return come_to_rest(false, "after primary --force");
 	}
-	if (!why && keep_primary && judge_resync_awaits_demotion())
+	if (!why && keep_primary && resync_awaits_demotion())
 		return true;
 	/* Wrong data is the worse fault. */
 	for (struct repair repair = {}; (!why || !why_not_in_sync()) && !judge_at_rest(why ? NULL : &repair);) {

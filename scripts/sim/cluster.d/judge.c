@@ -1068,6 +1068,10 @@ static bool disks_apart(const struct node *n, int vol)
 {
 	u32 disks = good_disks_of(n, vol);
 
+	/* A disk that is about to be given up serves reads until then. */
+	for_each_id(id, n->view.connected)
+		if (world.node[id]->vol[vol].faulty && replicates_to(n, vol, id))
+			disks |= 1U << id;
 	for_each_id(id, disks)
 		if (disks & ~(world.node[id]->view.connected | 1U << id))
 			return !good(n, vol);
@@ -1401,26 +1405,6 @@ static bool never_compared(int vol, u64 sector)
 				return true;
 	}
 	return false;
-}
-
-/*
- * Blocks of a failed write are marked, and quorum-minimum-redundancy cannot spare a disk for their resync. A discard succeeds even if
- * it has failed on one disk.
- */
-bool judge_resync_awaits_demotion(void)
-{
-	int needed = world.res_opts.quorum_min_redundancy, disks = 0;
-	bool primary = false, failed = false;
-
-	for_each_member(n) {
-		disks += !n->diskless;
-		primary |= n->view.primary && !n->diskless;
-	}
-	for_each_io(w)
-		failed |= (!w->acked && w->kind != IO_READ) || w->kind == IO_DISCARD;
-	if (needed == DRBD_QUORUM_MAJORITY)
-		needed = disks / 2 + 1;
-	return primary && failed && world.res_opts.quorum && needed >= disks && marked_sectors();
 }
 
 /*

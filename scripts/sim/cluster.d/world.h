@@ -406,7 +406,6 @@ void judge_detach_ended(struct node *n, int vol);
 void judge_split_brain(struct node *n, int peer, bool by_policy);
 bool judge_is_stale(const struct node *n);
 bool judge_must_demote(const struct node *n);
-bool judge_resync_awaits_demotion(void);
 bool judge_failed_last(const struct node *n);
 void judge_force(struct node *n);
 bool judge_needs_force(void);
