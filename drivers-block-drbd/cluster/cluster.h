@@ -306,6 +306,7 @@ void drbd_reconcile_note_gap(struct drbd_connection *writer, int node,
 void drbd_reconcile_peer_lost(struct drbd_connection *conn);
 void drbd_reconcile_peer_deleted(struct drbd_connection *lost);
 void drbd_reconcile_delay_promotion(struct drbd_connection *conn);
+void drbd_reconcile_wait_recheck(struct drbd_resource *res);
 int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag);
 void drbd_ping_weak_primaries(struct drbd_connection *conn, u64 weak);
 void drbd_decline_crossed_uuid(struct drbd_device *dev, u64 uuid);

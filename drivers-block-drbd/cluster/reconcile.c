@@ -7,6 +7,7 @@
  * P_PEER_DAGTAG, and the node that is behind resyncs from the other.
  */
 
+#include <linux/sched/signal.h>
 #include <linux/slab.h>
 
 #include "../io/epoch_rules.h"
@@ -284,6 +285,55 @@ void drbd_reconcile_delay_promotion(struct drbd_connection *conn)
 {
 	wait_event_interruptible_timeout(conn->res->st.wait,
 					 !drbd_reconcile_pending_for(conn), HZ);
+}
+
+/* May the peer differ from our UpToDate disk, and still pass for good? */
+static bool drbd_recheck_pending(struct drbd_peer_device *pd)
+{
+	const struct drbd_state_pd *sp = drbd_pd_state(pd);
+
+	if (!sp || pd->conn->link.version < DRBD_PROTO_KEEP_BITS)
+		return false;
+	if (sp->old.repl == DRBD_R_WF_BITMAP_S)
+		return sp->old.disk >= DRBD_D_CONSISTENT;
+	return drbd_recheck_allowed(pd) &&
+	       (pd->uuids.dirty_bits ||
+		drbd_volume_out_of_sync(pd->dev, pd->conn->node_id));
+}
+
+static bool drbd_any_recheck_pending(struct drbd_resource *res)
+{
+	struct drbd_connection *conn;
+	struct drbd_peer_device *pd;
+	unsigned long node, volume;
+
+	guard(spinlock_irq)(&res->st.lock);
+	if (drbd_state_peer_is_primary(&res->st.s))
+		return false;
+	xa_for_each(&res->connections, node, conn) {
+		xa_for_each(&conn->peer_devices, volume, pd) {
+			if (drbd_recheck_pending(pd))
+				return true;
+		}
+	}
+	return false;
+}
+
+/*
+ * Nothing on disk says that the data of a new Primary prevails in blocks that
+ * are marked between it and an UpToDate peer. If it loses its role or its disk
+ * before their recheck, what its applications have read can change. So hold
+ * those off until the blocks are found equal, or the peer is Outdated. Give up
+ * after a second, as there may be gigabytes to compare.
+ */
+void drbd_reconcile_wait_recheck(struct drbd_resource *res)
+{
+	unsigned long end = jiffies + HZ;
+
+	/* Bits are cleared without a state change, so poll. */
+	while (drbd_any_recheck_pending(res) && time_before(jiffies, end) &&
+	       !signal_pending(current))
+		schedule_timeout_interruptible(HZ / 100);
 }
 
 /*

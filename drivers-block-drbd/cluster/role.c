@@ -95,10 +95,9 @@ static unsigned int drbd_max_ping_ms(struct drbd_resource *res)
 	unsigned int longest = 0;
 	unsigned long i;
 
-	rcu_read_lock();
+	guard(rcu)();
 	xa_for_each(&res->connections, i, conn)
 		longest = max(longest, READ_ONCE(conn->conf.ping_timeo));
-	rcu_read_unlock();
 	return 100 * longest;
 }
 
@@ -189,6 +188,7 @@ static void drbd_after_promote(struct drbd_resource *res, bool forced)
 	}
 	drbd_role_send_to_peers(res, forced);
 	drbd_md_sync_all(res);
+	drbd_reconcile_wait_recheck(res);
 	if (res->opts.auto_promote)
 		return;
 	drbd_for_each_device(res, dev)

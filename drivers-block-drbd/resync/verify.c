@@ -1190,7 +1190,7 @@ void drbd_recheck_work(struct drbd_peer_device *pd)
 	rc->differs &= rc->unsettled || rc->again;
 	if (rc->differs) {
 		drbd_warn(pd, "is UpToDate, but marked blocks differ\n");
-		queue_delayed_work(drbd_wait_wq, &dev->ask_work, 0);
+		mod_delayed_work(drbd_wait_wq, &dev->ask_work, 0);
 		/*
 		 * That resync needs equal UUIDs. Ours changes with a resync
 		 * from a third node, and we then offer a comparison by
