@@ -84,6 +84,9 @@ static void finish_obsolete_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), 0);
 	f->env.sources = BIT(3);
 	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), BIT(1));
+	/* So can a source and a disk that it has not reported as in sync. */
+	f->env.unvouched = BIT(1);
+	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), 0);
 	f->env.sources = BIT(1);
 	f->env.peer[1].proto = 119;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), BIT(1));

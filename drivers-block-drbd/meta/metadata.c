@@ -81,6 +81,7 @@ void drbd_volume_uuid_env(struct drbd_device *dev, struct drbd_uuid_env *env)
 	env->role = s->old.role;
 	env->disk = s->dev[d].old.disk;
 	env->sources = dev->sources;
+	env->unvouched = dev->unvouched;
 	env->kept_primary = dev->kept_primary;
 	env->stable_source = dev->stable_source;
 	env->had_two_primaries = res->cluster.had_two_primaries;
@@ -406,8 +407,10 @@ void drbd_device_state_changed(struct drbd_device *dev)
 	if (s->dev[d].old.disk >= DRBD_D_INCONSISTENT &&
 	    drbd_uuid_equal(dev->uuids.current_uuid, dev->reverted))
 		dev->reverted_to = 0;
-	if (s->dev[d].old.disk == DRBD_D_UP_TO_DATE)
+	if (s->dev[d].old.disk == DRBD_D_UP_TO_DATE) {
 		dev->sources = 0;
+		dev->unvouched = 0;
+	}
 	if (s->dev[d].old.disk != DRBD_D_INCONSISTENT)
 		dev->uuids.invalidated = false;
 	/* Others may go on without us, or we may give up our generation. */

@@ -71,6 +71,8 @@ struct drbd_uuid_env {
 	u64 owed;
 	/* see &drbd_device.sources */
 	u64 sources;
+	/* see &drbd_device.unvouched */
+	u64 unvouched;
 	/* see &drbd_device.stable_source */
 	u64 stable_source;
 	u64 members;	/* mask of the nodes that may be online */

@@ -645,7 +645,8 @@ bool drbd_uuid_inherits_writes(const struct drbd_uuids *ids,
  * left for the blocks that it has sent, so if a later one overwrites them, only
  * ours record the difference. From protocol 120 on, those for @env->sources
  * therefore stay. They cover no more than the later sources have sent. Keeping
- * those for other nodes too would make a new disk recheck the whole volume.
+ * those for other nodes too would make a new disk recheck the whole volume, so
+ * that is only done for @env->unvouched, from which a source may differ.
  * The bits for a source that is Primary stay in any case: after an interrupted
  * resize, a later source can differ from it in the new area.
  *
@@ -664,6 +665,9 @@ u64 drbd_uuid_obsolete(const struct drbd_uuids *ids,
 		const struct drbd_uuid_peer *peer = &env->peer[n];
 
 		if (env->had_two_primaries && peer->role == DRBD_ROLE_PRIMARY &&
+		    peer->proto >= DRBD_PROTO_KEEP_BITS)
+			continue;
+		if (diskless && env->unvouched & drbd_node_mask(n) &&
 		    peer->proto >= DRBD_PROTO_KEEP_BITS)
 			continue;
 		if ((diskless || peer->role == DRBD_ROLE_PRIMARY) &&

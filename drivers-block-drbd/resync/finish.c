@@ -1300,6 +1300,20 @@ static bool drbd_in_sync_credible(struct drbd_peer_device *from,
 }
 
 /*
+ * Does the sender's @mask leave out the UpToDate @pd during our resync? It has
+ * bits for that disk then, or cannot reach it. So what it sends may differ.
+ */
+static bool drbd_in_sync_omits(struct drbd_peer_device *from,
+			       struct drbd_peer_device *pd, u64 mask)
+{
+	return pd != from && !(mask & drbd_node_mask(pd->conn->node_id)) &&
+	       drbd_req_disk(pd->dev) == DRBD_D_INCONSISTENT &&
+	       from->state.disk == DRBD_D_UP_TO_DATE &&
+	       drbd_pd_repl(pd) != DRBD_R_OFF &&
+	       drbd_pd_state(pd)->old.disk == DRBD_D_UP_TO_DATE;
+}
+
+/*
  * Handle P_PEERS_IN_SYNC, in softirq context, and pass the range on: this node
  * may know nodes that the sender does not. To avoid a ping-pong, only do so if
  * bits were cleared, or if this node is the sender's (last) sync source, whose
@@ -1340,6 +1354,8 @@ int drbd_got_peers_in_sync(struct drbd_connection *conn, int volume,
 	for (node = 0; node < DRBD_NODES; node++) {
 		slot = &dev->uuids.slots[node];
 		pd = drbd_device_peer(dev, node);
+		if (pd && drbd_in_sync_omits(from, pd, body->mask))
+			dev->unvouched |= drbd_node_mask(node);
 		if (pd && !drbd_in_sync_credible(from, pd))
 			continue;
 		if (node != conn->res->node_id &&

@@ -189,6 +189,8 @@ struct drbd_read_counters {
  *   ring of nodes would pass on the same writes forever [S]
  * @sources: our first sync source since we were last UpToDate, and all that have
  *   finished since [S]
+ * @unvouched: UpToDate peers that a sync source has left out of a
+ *   P_PEERS_IN_SYNC since we were last UpToDate [S]
  * @stable_source: the source whose UUID we adopted last, as a mask; 0 if it had
  *   a Primary neighbor [S]
  * @left_out: in-sync peers that a P_PEER_ACK omitted since the last new current
@@ -351,6 +353,7 @@ struct drbd_device {
 	u64 synced;
 	unsigned int relays;
 	u64 sources;
+	u64 unvouched;
 	u64 stable_source;
 	u64 left_out;
 	u64 oos_unsent;
