@@ -988,6 +988,8 @@ static bool drbd_follow_same_primary(const struct drbd_uuid_env *env, int node,
  * nodes follow a Primary with a disk, drbd_uuid_revise_claim() takes them for
  * obsolete, but a diskless Primary has no bitmap to rely on. Unless the peer is
  * known to have missed a write, a recheck is enough, and keeps it UpToDate.
+ * Nor does the bitmap of a Primary cover what we have from an earlier one. A
+ * recheck shows whether that differs, and which of us agrees with the Primary.
  */
 static bool drbd_recheck_suffices(struct drbd_peer_device *pd,
 				  const struct drbd_uuid_env *env)
@@ -996,17 +998,23 @@ static bool drbd_recheck_suffices(struct drbd_peer_device *pd,
 	u64 missed = dev->crash_owed | dev->orphaned | dev->left_out;
 	int node = pd->conn->node_id;
 	u32 slot = drbd_bm_slot_mask(dev->uuids.slots[node].bitmap_index);
+	u64 peer = drbd_node_mask(node);
+	bool doubt;
 
 	/* An area that this handshake has added is bound to differ. */
 	if (pd->size_retries && READ_ONCE(dev->bm.grown) & slot)
 		return false;
-	return pd->conn->link.version >= DRBD_PROTO_KEEP_BITS &&
+	if (drbd_follow_same_primary(env, node, DRBD_D_UP_TO_DATE))
+		doubt = (dev->orphaned | dev->synced) & peer &&
+			!dev->left_out && !(READ_ONCE(dev->bm.grown) & slot);
+	else
+		doubt = drbd_follow_same_primary(env, node, DRBD_D_DISKLESS) &&
+			!(missed & peer);
+	return doubt && pd->conn->link.version >= DRBD_PROTO_KEEP_BITS &&
 	       !pd->resync.recheck.differs &&
 	       pd->state.disk == DRBD_D_UP_TO_DATE &&
 	       drbd_uuid_equal(pd->uuids.current_uuid,
 			       dev->uuids.current_uuid) &&
-	       drbd_follow_same_primary(env, node, DRBD_D_DISKLESS) &&
-	       !(missed & drbd_node_mask(node)) &&
 	       !drbd_net_ops->missed_write(dev, node);
 }
 
@@ -1125,7 +1133,8 @@ static void drbd_maybe_withdraw_claim(struct drbd_peer_device *pd,
 			dev->synced &= ~drbd_node_mask(node);
 	} else if (!pd->resync.recheck.differs &&
 		   drbd_follow_same_primary(env, node, DRBD_D_UP_TO_DATE)) {
-		drbd_bm_mark_obsolete(dev, drbd_node_mask(node));
+		if (!pd->no_claim)
+			drbd_bm_mark_obsolete(dev, drbd_node_mask(node));
 		/* Or the next write would set a bit before the retry. */
 		if (!dev->left_out)
 			dev->forgotten &= ~drbd_node_mask(node);

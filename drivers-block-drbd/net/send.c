@@ -674,7 +674,7 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 			    drbd_net_ops->missed_write(dev, node)),
 		.attach = attach,
 		.orphaned = (dev->orphaned | dev->left_out) & peer &&
-			    !pd->lost.sent,
+			    !pd->lost.sent && !pd->no_claim,
 		.synced = dev->synced & peer && !pd->no_claim,
 		.settled = dev->settled & peer || yields,
 	};
