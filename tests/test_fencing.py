@@ -84,6 +84,33 @@ def test_peer_returns_while_it_is_fenced(cluster):
     finish(lab, resource)
 
 
+def test_stale_disk_does_not_fence_the_majority(cluster):
+    """A disk that was detached while the others went on cannot know that it is old. Alone, it must not outdate them."""
+    lab, resource = bring_up(cluster, 3, net={"fencing": "resource-only"}, options={"quorum": "majority"})
+    skip_initial_sync(lab, resource)
+    stale, primary, _ = lab
+    stale.sh(f"drbdadm detach {resource.name}")
+    resource.primary(primary)
+    primary.sh(f"dd if=/dev/urandom of={resource.device} bs=4k count=1 oflag=direct")
+    resource.secondary(primary)
+    resource.down()
+
+    stale.write_file("/run/helper", HELPER)
+    stale.sh("chmod +x /run/helper; echo /run/helper > /sys/module/drbd/parameters/usermode_helper")
+    answer(stale, 4)
+    resource.up([stale])
+    disks(resource, stale, "Consistent")
+    refused = stale.run(f"drbdadm primary {resource.name}")
+    assert "fence-peer" not in calls(stale), calls(stale)
+    assert refused.rc and "absent nodes may have newer data" in refused.out + refused.err, refused.out + refused.err
+
+    resource.up([node for node in lab if node is not stale])
+    disks(resource, stale, "UpToDate", [node for node in lab if node is not stale])
+    resource.primary(stale)
+    resource.secondary(stale)
+    finish(lab, resource)
+
+
 def test_failed_disk(cluster):
     """The helper is told which disk has failed, though that is gone by then; applications go on."""
     lab, resource = bring_up_on_mapper(cluster, nodes=2)
