@@ -213,7 +213,7 @@ static void drbd_update_stale_tags(struct drbd_device *dev)
 			continue;
 		slot->stale_tag = tags[n];
 		dev->md_dirty = true;
-		queue_work(drbd_wait_wq, &dev->confirm_work);
+		queue_work(drbd_disk_wq, &dev->confirm_work);
 	}
 }
 

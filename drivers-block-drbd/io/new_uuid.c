@@ -269,7 +269,7 @@ void drbd_new_uuid_used(struct drbd_device *dev, u64 uuid, u64 acked)
 			pd->acked_uuid = uuid;
 	}
 	dev->md_dirty = true;
-	queue_work(drbd_wait_wq, &dev->confirm_work);
+	queue_work(drbd_disk_wq, &dev->confirm_work);
 }
 
 /*
@@ -302,7 +302,7 @@ bool drbd_new_uuid_hold_bio(struct drbd_device *dev, struct bio *bio, u64 acked)
 	    !(acked & ~drbd_uuid_unconfirmed_peers(&dev->uuids)))
 		return false;
 	bio_list_add(&dev->confirm_bios, bio);
-	queue_work(drbd_wait_wq, &dev->confirm_work);
+	queue_work(drbd_disk_wq, &dev->confirm_work);
 	return true;
 }
 
