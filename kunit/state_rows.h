@@ -132,6 +132,7 @@ static const struct rows_field rows_fields[] = {
 	ROWS_CONF("newer_peers", 'P', 'Q', drbd_state_pd, newer_peers),
 	ROWS_CONF("has_exposed", 'P', 'B', drbd_state_pd, has_exposed),
 	ROWS_CONF("lags", 'P', 'B', drbd_state_pd, lags),
+	ROWS_CONF("acked_exposed", 'P', 'B', drbd_state_pd, acked_exposed),
 };
 
 /* The base state that all rows start from */

@@ -146,6 +146,7 @@ static void drbd_state_refresh_peer(struct drbd_states *st,
 			drbd_repl_is_target(pd->state.conn) &&
 			!drbd_conn_is_84(pd->conn);
 	sp->lags = pd->uuids_valid && drbd_peer_lags_exposed(pd);
+	sp->acked_exposed = drbd_uuid_equal(pd->acked_uuid, dev->uuids.exposed);
 	sp->stable = pd->uuids_valid && pd->uuids.flags & DRBD_UUID_FLAG_STABLE;
 	sp->served = pd->uuids_valid &&
 		     drbd_peer_is_served(&pd->uuids, st->s.node_id);

@@ -282,7 +282,8 @@ static void stage_dev(struct drbd_state_vector *s, unsigned int d,
  * A node that stays Primary created the latest data generation itself. The UUID
  * last reported by a peer that stayed connected may predate it. With a second
  * Primary, that UUID may also be newer, unless the peer lacks the exposed UUID
- * (@pd->lags), and the local disk has that or the peer's.
+ * (@pd->lags), and the local disk has that or the peer's. In any role, the ack
+ * of a write can overtake the peer's report of the UUID.
  */
 static bool peer_uuid_may_be_stale(const struct drbd_state_vector *s,
 				   unsigned int d, unsigned int c)
@@ -293,6 +294,8 @@ static bool peer_uuid_may_be_stale(const struct drbd_state_vector *s,
 			 (drbd_uuid_equal(dev->current_uuid, dev->exposed_uuid) ||
 			  drbd_uuid_equal(dev->current_uuid, pd->current_uuid));
 
+	if (pd->lags && pd->acked_exposed)
+		return true;
 	return s->old.role == DRBD_ROLE_PRIMARY &&
 	       s->new.role == DRBD_ROLE_PRIMARY && dev->exposed_uuid &&
 	       (!drbd_state_peer_is_primary(s) || lacks_own) &&

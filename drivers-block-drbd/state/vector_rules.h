@@ -242,6 +242,7 @@ struct drbd_state_pd {
 	bool uuids_received;	/* the full UUID set of the peer was received */
 	/* our UUID or stability has changed since the peer was last told */
 	bool uuids_stale;
+	bool acked_exposed; /* it has acked a write under the exposed UUID */
 	bool stable; /* the peer's last UUID packet said that it is stable */
 	bool served; /* the diskless peer has reported access to another disk */
 	/* @new.replication once the peer becomes Inconsistent */
