@@ -274,7 +274,7 @@ static const struct rule_row rule_rows[] = {
 	  "OFF0 disk=Outdated c1.peer=Pri p1.pdsk=Diskless p1.peer_uuid=0",
 	  "c0.cs=Connected c0.peer=Pri p0.repl=Established p0.pdsk=Diskless", 0, "disk=UpToDate" },
 	{ "diskless Primary: another one is out of reach", 1,
-	  "OFF0 disk=Outdated weak=1 p0.served=1",
+	  "OFF0 disk=Outdated weak=1 p0.other_disk=1",
 	  "c0.cs=Connected c0.peer=Pri p0.repl=Established p0.pdsk=Diskless", 0, "" },
 	{ "diskless Primary: likewise, but it has no other disk", 1, "OFF0 disk=Outdated weak=1",
 	  "c0.cs=Connected c0.peer=Pri p0.repl=Established p0.pdsk=Diskless", 0, "disk=UpToDate" },

@@ -656,7 +656,7 @@ static void handshake_invalidated_unused_test(struct kunit *test)
 	h->has_data = true;
 	drbd_uuid_handshake(h, &r);
 	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_NONE);
-	h->peers_lag = true;
+	h->peers_lack_uuid = true;
 	drbd_uuid_handshake(h, &r);
 	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_REVERT_SELF);
 	h->sb.quorum = true;

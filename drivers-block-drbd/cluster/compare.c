@@ -169,7 +169,8 @@ static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 	h->peer_forks = drbd_uuid_peer_forks(&dev->uuids, &env, &pd->uuids,
 					     h->peer_role == DRBD_ROLE_PRIMARY);
 	h->has_data = drbd_uuid_data_accessible(&env);
-	h->peers_lag = h->stable && !drbd_good_peer_has_uuid(&env, h->c.self);
+	h->peers_lack_uuid = h->stable &&
+			     !drbd_good_peer_has_uuid(&env, h->c.self);
 	h->last_disk = drbd_uuid_last_disk(&env);
 	h->early = READ_ONCE(conn->handshakes) <= EARLY_HANDSHAKES;
 	h->dry_run = h->c.connecting && drbd_handshake_is_dry_run(conn);

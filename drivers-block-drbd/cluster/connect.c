@@ -77,8 +77,8 @@ static int drbd_conn_start_handshake(struct drbd_connection *conn)
 /*
  * Run the helpers for the @notices of a UUID comparison. A helper may outlast
  * twopc-timeout, so further attempts to connect do not repeat it. A split brain
- * counts as a new one if either current UUID has changed, or whether this node
- * is to be the sync @target.
+ * counts as a new one if either current UUID has changed, or the direction of
+ * the resync; @target is set if this node is to be overwritten.
  */
 void drbd_run_handshake_helpers(struct drbd_peer_device *pd,
 				unsigned int notices, bool target)

@@ -148,8 +148,8 @@ static void drbd_state_refresh_peer(struct drbd_states *st,
 	sp->lags = pd->uuids_valid && drbd_peer_lags_exposed(pd);
 	sp->acked_exposed = drbd_uuid_equal(pd->acked_uuid, dev->uuids.exposed);
 	sp->stable = pd->uuids_valid && pd->uuids.flags & DRBD_UUID_FLAG_STABLE;
-	sp->served = pd->uuids_valid &&
-		     drbd_peer_is_served(&pd->uuids, st->s.node_id);
+	sp->other_disk = pd->uuids_valid &&
+			 drbd_peer_has_other_disk(&pd->uuids, st->s.node_id);
 	/* The next loss of a Primary needs a wait of its own. */
 	if (sp->old.repl != DRBD_R_OFF || drbd_state_peer_is_primary(&st->s)) {
 		pd->mirror_yields = false;
@@ -646,7 +646,7 @@ drbd_send_skipped_uuids(struct drbd_peer_device *pd, u64 from)
 	scoped_guard(spinlock_irq, &dev->res->st.lock) {
 		memcpy(uuids, dev->exposed.predecessors, sizeof(uuids));
 		drbd_volume_uuid_env(dev, &env);
-		/* Their confirmations must not set the view back. */
+		/* Replies to the older UUIDs must not reset pd->uuids. */
 		pd->told.current_uuid = dev->uuids.exposed;
 	}
 	weak = drbd_uuid_weak_nodes(&env, dev->res->node_id);

@@ -796,12 +796,12 @@ static bool inconsistent_disk_yields(const struct drbd_handshake *h)
 	if (h->disk != DRBD_D_INCONSISTENT || h->is_target)
 		return false;
 	/*
-	 * A good peer resyncs us, unless it lacks our UUID too. That resync
-	 * would not end without the link to its Primary.
+	 * No need to revert if an UpToDate peer can resync us. It cannot if it
+	 * lacks our UUID too, nor finish without our link to its Primary.
 	 */
 	if (h->has_data &&
 	    (h->role == DRBD_ROLE_PRIMARY ||
-	     (h->peer_role != DRBD_ROLE_PRIMARY && !h->peers_lag)))
+	     (h->peer_role != DRBD_ROLE_PRIMARY && !h->peers_lack_uuid)))
 		return false;
 	if (!h->sb.quorum || h->peer_included || h->sb.peer_quorate)
 		return true;

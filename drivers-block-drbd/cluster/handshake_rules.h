@@ -42,7 +42,7 @@ struct drbd_handshake {
 	bool peer_lags;			/* see drbd_peer_lags_exposed() */
 	bool peer_forks;		/* diverged from an UpToDate peer */
 	bool has_data;			/* see drbd_uuid_data_accessible() */
-	bool peers_lag;			/* stable; no good peer has our UUID */
+	bool peers_lack_uuid;		/* we are stable; no good peer has it */
 	bool last_disk;			/* see drbd_uuid_last_disk() */
 	bool attach;			/* the nodes are connected already */
 	bool early;			/* one of the first attempts to connect */

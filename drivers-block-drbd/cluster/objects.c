@@ -476,6 +476,7 @@ void drbd_device_stop(struct drbd_device *dev)
 		;
 	flush_work(&dev->unblock_work);
 	flush_work(&dev->discard_work);
+	/* Cancelling it would leave &drbd_device.confirm_bios uncompleted. */
 	flush_work(&dev->confirm_work);
 	disable_work_sync(&dev->confirm_work);
 	/* Not under res->conf, which a before-resync helper may wait for. */

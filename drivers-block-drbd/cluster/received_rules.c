@@ -313,8 +313,8 @@ static bool uuid_rotation_forks(const struct drbd_uuids *ids,
 	if (view->node_mask & drbd_uuid_good_primaries(env))
 		return true;
 	/*
-	 * A diskless Primary has left @from behind while this packet was under
-	 * way, as it does when that disk fails. We have the writes of both.
+	 * When the disk of @from failed, a diskless Primary rotated its UUID,
+	 * which overtook this packet. We have the writes of both Primaries.
 	 */
 	if (!tracked && drbd_peer_has_uuid(view, left) &&
 	    drbd_uuid_equal(left, ids->previous) &&
@@ -902,7 +902,7 @@ bool drbd_uuid_outdated_at_connect(const struct drbd_uuids *ids,
 				   enum drbd_disk told_disk, bool moved_on)
 {
 	const struct drbd_peer_uuids *view = env->peer[from].uuids;
-	bool served = drbd_peer_is_served(view, ids->self);
+	bool served = drbd_peer_has_other_disk(view, ids->self);
 
 	if (!drbd_uuid_outdated_by(ids, env, view->current_uuid))
 		return false;

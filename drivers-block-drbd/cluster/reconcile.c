@@ -683,8 +683,8 @@ void drbd_ping_weak_primaries(struct drbd_connection *conn, u64 weak)
 }
 
 /*
- * Our current UUID prevails over @uuid from another Primary. Our sync targets
- * expect us to adopt that one, and would take it at the end of their resync.
+ * Two Primaries have rotated at once, and we keep our UUID instead of @uuid.
+ * Tell our sync targets, or they would take @uuid at the end of their resync.
  */
 void drbd_decline_crossed_uuid(struct drbd_device *dev, u64 uuid)
 {

@@ -412,11 +412,11 @@ noinline_for_stack bool drbd_exposed_yield(struct drbd_peer_device *pd)
 }
 
 /*
- * A node that goes back from an unused generation keeps that UUID in its
- * history, and so overwrites a disk that it has resynced to it. But that disk
- * stays Inconsistent until it is connected to the Primary, which would see a
- * split brain. So take such a UUID over from the history of a disk of our own
- * generation. The next handshake then starts a full resync.
+ * The Inconsistent disk of @pd may have a UUID that its sync source has since
+ * reverted as unused. It stays Inconsistent until it is connected to the
+ * Primary, which does not know that UUID and would see a split brain. So if an
+ * UpToDate peer with our current UUID has it in its history, add it to ours.
+ * The next handshake then starts a full resync.
  */
 void drbd_learn_superseded_uuid(struct drbd_peer_device *pd)
 {

@@ -533,7 +533,7 @@ static bool drbd_fence_yields_data(struct drbd_resource *res,
 			if (s->dev[d].old.disk != DRBD_D_CONSISTENT)
 				return false;
 			node = drbd_find_detached_peer(s, d);
-			/* A quorum may have gone on while it was detached. */
+			/* A quorum may have written while it was detached. */
 			unproven |= !s->dev[d].was_up_to_date &&
 				    !s->dev[d].old.have_quorum &&
 				    s->dev[d].quorum_computed.visible <

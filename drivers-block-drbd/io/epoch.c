@@ -577,9 +577,10 @@ struct drbd_resync_peers {
 	/*
 	 * Slots whose bits may stand for a newer write, so that the peer ack of
 	 * an older one must not clear them. These are the slots of our sync
-	 * sources and, with two Primaries, all slots: the peer acks of one are
-	 * not ordered with the writes of the other. Even a sync target depends
-	 * on our bit until our bitmap or P_OUT_OF_SYNC has reached it.
+	 * sources or, if there can be two Primaries, all slots: the peer acks
+	 * of one are not ordered with the writes of the other. Even a sync
+	 * target depends on our bit until our bitmap or P_OUT_OF_SYNC has
+	 * reached it.
 	 */
 	u32 kept_slots;
 };

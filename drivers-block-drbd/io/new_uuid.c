@@ -289,9 +289,10 @@ void drbd_note_missed_write_84(struct drbd_device *dev)
 }
 
 /*
- * After a crash, only the superblock tells that the generation was used. If it
- * still lacks the confirmation of a peer in @acked, take @bio and return true.
- * It is completed once the superblock has been written, or the disk has failed.
+ * After a crash, a generation that a peer has not confirmed may be reverted. So
+ * if the superblock still lacks the confirmation of a peer in @acked, defer the
+ * completion of @bio and return true. drbd_new_uuid_confirm_work() ends it once
+ * the superblock has been written, or the disk has failed.
  */
 bool drbd_new_uuid_hold_bio(struct drbd_device *dev, struct bio *bio, u64 acked)
 {
@@ -342,7 +343,7 @@ bool drbd_new_uuid_succeeds(struct drbd_device *dev, u64 weak)
 	       !(weak & drbd_node_mask(ids->self));
 }
 
-static bool drbd_new_uuid_in_the_way(struct drbd_peer_device *pd, u64 weak)
+static bool drbd_new_uuid_must_wait(struct drbd_peer_device *pd, u64 weak)
 {
 	struct drbd_device *dev = pd->dev;
 
@@ -352,12 +353,14 @@ static bool drbd_new_uuid_in_the_way(struct drbd_peer_device *pd, u64 weak)
 }
 
 /*
- * If ours cannot be the successor, do not replace it before it is stored, for
- * the same reason. Storing that of @pd would have to wait for this anyway.
+ * The Primary @pd sends a new UUID while ours is still being stored. Unless
+ * drbd_new_uuid_succeeds(), wait for that write: if ours were replaced first
+ * and the disk failed, it could be left with a UUID that no peer knows. Storing
+ * the UUID of @pd would block on the same disk anyway.
  */
 void drbd_new_uuid_wait_stored(struct drbd_peer_device *pd, u64 weak)
 {
-	wait_event(pd->dev->res->st.wait, !drbd_new_uuid_in_the_way(pd, weak));
+	wait_event(pd->dev->res->st.wait, !drbd_new_uuid_must_wait(pd, weak));
 }
 
 /*

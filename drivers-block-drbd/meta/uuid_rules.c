@@ -124,8 +124,8 @@ u64 drbd_peer_listed_nodes(const struct drbd_peer_uuids *view)
 	return view->bitmap_mask;
 }
 
-/* Do the weak nodes of a diskless peer leave a disk besides that of @self? */
-bool drbd_peer_is_served(const struct drbd_peer_uuids *view, int self)
+/* Has a diskless peer reported that it writes to a node other than @self? */
+bool drbd_peer_has_other_disk(const struct drbd_peer_uuids *view, int self)
 {
 	/* A real mask has its high bits set; a Secondary may send 0. */
 	return view->node_mask >> DRBD_NODES &&

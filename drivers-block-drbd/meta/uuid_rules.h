@@ -111,7 +111,7 @@ static inline bool drbd_uuid_attaching(const struct drbd_uuid_env *env)
 bool drbd_uuid_push_history(struct drbd_uuids *ids, u64 uuid);
 bool drbd_uuid_in_history(const u64 *history, u64 uuid);
 u64 drbd_peer_listed_nodes(const struct drbd_peer_uuids *view);
-bool drbd_peer_is_served(const struct drbd_peer_uuids *view, int self);
+bool drbd_peer_has_other_disk(const struct drbd_peer_uuids *view, int self);
 bool drbd_peer_has_uuid(const struct drbd_peer_uuids *view, u64 uuid);
 void drbd_peer_uuids_advance(struct drbd_peer_uuids *view, u64 uuid);
 void drbd_uuid_set_slot(struct drbd_uuids *ids, int node, u64 uuid, u64 dagtag);

@@ -563,8 +563,8 @@ struct drbd_connection {
  * @target_until: until then, in jiffies, the P_STATE can be in transit that
  *   shows that a transaction has made the peer a sync target, or that it is
  *   Behind; 0 if none is due
- * @failed_uuid: the first UUID that has set @disk_failing since the peer last
- *   reported a working disk, or 0
+ * @failed_uuid: the first UUID that the peer has sent as a Primary without a
+ *   working disk, or 0; its disk cannot have a later one
  * @disk_failing: since its last P_STATE, the peer has sent P_CURRENT_UUID as a
  *   Primary that lists itself as weak
  * @told_primary: the last P_STATE sent said that we are Primary; under

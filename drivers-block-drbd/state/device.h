@@ -131,7 +131,7 @@ struct drbd_read_counters {
  * @uuid_sender: mask of the Primary that has sent the current UUID, which may
  *   be this node, or 0; see drbd_write_uuid() [S]
  * @confirm_work: stores changes of @uuids that were made in atomic context
- * @confirm_bios: completed writes that @confirm_work is to end [S]
+ * @confirm_bios: writes whose completion waits for @confirm_work [S]
  * @sb: the rest of the superblock [S]
  * @md_dirty: the superblock needs writing [S]
  * @md_up_to_date: the superblock on disk may have DRBD_MDF_WAS_UP_TO_DATE;
@@ -139,7 +139,8 @@ struct drbd_read_counters {
  * @md_consistent: likewise for DRBD_MDF_CONSISTENT
  * @md_unreachable: likewise for the slots of &drbd_uuids.unreachable
  * @md_uuid: the current UUID in the superblock on disk [S]
- * @md_unconfirmed: peers whose confirmation of that UUID it may lack [S]
+ * @md_unconfirmed: mask of the peers that the superblock on disk may still show
+ *   as not having confirmed the current UUID [S]
  * @outdating_since: when drbd_md_store_outdated() began to wait, or 0 [S]
  * @md_changes: counts changes of the metadata flags [S]
  * @md_settled: @md_changes when the on-disk bitmap last covered everything in

@@ -244,7 +244,7 @@ struct drbd_state_pd {
 	bool uuids_stale;
 	bool acked_exposed; /* it has acked a write under the exposed UUID */
 	bool stable; /* the peer's last UUID packet said that it is stable */
-	bool served; /* the diskless peer has reported access to another disk */
+	bool other_disk; /* see drbd_peer_has_other_disk() */
 	/* @new.replication once the peer becomes Inconsistent */
 	bool replicate_next;
 	/* @new.peer_replication once this node becomes Inconsistent */
