@@ -241,7 +241,10 @@ static void uuid_unconfirmed_test(struct kunit *test)
 	f->ids.current_uuid = B;
 	drbd_uuid_mark_unconfirmed(&f->ids, &f->env, A);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[1].confirmed, U);
-	/* A late ack confirms the previous UUID, but none before that. */
+	/* A late ack confirms an earlier UUID, but never goes back. */
+	f->ids.current_uuid = NEXT;
+	drbd_uuid_mark_unconfirmed(&f->ids, &f->env, B);
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_confirm(&f->ids, FRESH, 0x6));
 	KUNIT_EXPECT_TRUE(test, drbd_uuid_confirm(&f->ids, A, 0x6));
 	KUNIT_EXPECT_FALSE(test, drbd_uuid_confirm(&f->ids, U, 0x6));
 	KUNIT_EXPECT_FALSE(test, drbd_uuid_confirm(&f->ids, B, 0x4));
@@ -249,6 +252,9 @@ static void uuid_unconfirmed_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->ids.slots[1].confirmed, A);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[2].confirmed, 0);
 	KUNIT_EXPECT_TRUE(test, drbd_uuid_confirm(&f->ids, B, 0x6));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_confirm(&f->ids, A, 0x6));
+	KUNIT_EXPECT_EQ(test, f->ids.slots[1].confirmed, B);
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_confirm(&f->ids, NEXT, 0x6));
 	KUNIT_EXPECT_EQ(test, f->ids.slots[1].confirmed, 0);
 }
 

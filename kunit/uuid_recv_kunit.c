@@ -229,7 +229,7 @@ static void recv_overtaken_test(struct kunit *test)
 		f->env.peer[n].role = DRBD_ROLE_PRIMARY;
 	}
 	f->ids.creator = 2;
-	f->ids.previous = U;
+	f->ids.previous[0] = U;
 	f->ids.slots[1].uuid = U;
 	f->view[1].current_uuid = B;
 	f->view[1].history[0] = U;
@@ -240,7 +240,7 @@ static void recv_overtaken_test(struct kunit *test)
 	KUNIT_EXPECT_NE(test, drbd_uuid_received(&f->ids, &f->env, 1, &ctx), DRBD_RECV_FORK);
 
 	/* Node 1 was left behind by a resync instead. */
-	f->ids.previous = 0;
+	f->ids.previous[0] = 0;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_received(&f->ids, &f->env, 1, &ctx), DRBD_RECV_FORK);
 }
 

@@ -382,7 +382,7 @@ static void drbd_attach_load_uuids(struct drbd_device *dev)
 	dev->doubted = ~0ULL;
 	ids->attached = sb->current_uuid;
 	ids->abandoned = 0;
-	ids->previous = 0;
+	memset(ids->previous, 0, sizeof(ids->previous));
 	ids->max_peers = sb->layout.bm_max_peers;
 	for (i = 0; i < DRBD_NODES; i++) {
 		struct drbd_peer_device *pd = drbd_device_peer(dev, i);

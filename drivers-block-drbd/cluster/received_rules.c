@@ -317,7 +317,7 @@ static bool uuid_rotation_forks(const struct drbd_uuids *ids,
 	 * which overtook this packet. We have the writes of both Primaries.
 	 */
 	if (!tracked && drbd_peer_has_uuid(view, left) &&
-	    drbd_uuid_equal(left, ids->previous) &&
+	    drbd_uuid_equal(left, ids->previous[0]) &&
 	    creator->role == DRBD_ROLE_PRIMARY &&
 	    creator->disk < DRBD_D_OUTDATED)
 		return false;

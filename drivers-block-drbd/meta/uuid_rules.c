@@ -457,7 +457,9 @@ void drbd_uuid_mark_unconfirmed(struct drbd_uuids *ids,
 {
 	int n;
 
-	ids->previous = old;
+	memmove(ids->previous + 1, ids->previous,
+		sizeof(ids->previous) - sizeof(old));
+	ids->previous[0] = old;
 	for (n = 0; n < DRBD_NODES; n++) {
 		const struct drbd_uuid_peer *peer = &env->peer[n];
 		struct drbd_uuid_slot *slot = &ids->slots[n];
@@ -489,30 +491,43 @@ u64 drbd_uuid_unconfirmed_peers(const struct drbd_uuids *ids)
 	return nodes;
 }
 
+/* Number of rotations since @uuid was current, or INT_MAX if that is unknown */
+static int uuid_age(const struct drbd_uuids *ids, u64 uuid)
+{
+	int n;
+
+	if (drbd_uuid_equal(uuid, ids->current_uuid))
+		return 0;
+	for (n = 0; n < DRBD_PREVIOUS_UUIDS; n++) {
+		if (drbd_uuid_equal(uuid, ids->previous[n]))
+			return n + 1;
+	}
+	return INT_MAX;
+}
+
 /*
- * @nodes have received @uuid. One that is older than the previous UUID does not
- * count, as they may have confirmed a later one. Returns true if a slot has
- * changed. This runs for every write, so it only visits the slots of @nodes.
+ * @nodes have received @uuid. That does not count for one that has confirmed a
+ * later UUID. Returns true if a slot has changed. This runs for every write, so
+ * it only visits the slots of @nodes.
  */
 bool drbd_uuid_confirm(struct drbd_uuids *ids, u64 uuid, u64 nodes)
 {
-	bool is_current = drbd_uuid_equal(uuid, ids->current_uuid);
-	u64 confirmed = is_current ? 0 : ids->previous;
+	int age = uuid ? uuid_age(ids, uuid) : INT_MAX;
 	bool changed = false;
 
-	if (!uuid || (!is_current && !drbd_uuid_equal(uuid, ids->previous)))
+	if (age == INT_MAX)
 		return false;
 	/* The mask of a P_PEER_ACK has more bits than there are slots. */
 	nodes &= GENMASK_ULL(DRBD_NODES - 1, 0);
 	for (; nodes; nodes &= nodes - 1) {
 		struct drbd_uuid_slot *slot = &ids->slots[__ffs64(nodes)];
 
-		if (!drbd_uuid_equal(uuid, slot->fallback))
+		if (slot->fallback && uuid_age(ids, slot->fallback) > age)
 			slot->fallback = 0;
 		if (!slot->confirmed || slot->uuid ||
-		    slot->confirmed == confirmed)
+		    (age && uuid_age(ids, slot->confirmed) <= age))
 			continue;
-		slot->confirmed = confirmed;
+		slot->confirmed = age ? ids->previous[age - 1] : 0;
 		changed = true;
 	}
 	return changed;

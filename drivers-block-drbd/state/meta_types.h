@@ -244,6 +244,9 @@ struct drbd_uuid_slot {
 	u16 stale_tag;
 };
 
+/* Number of earlier generations that a late ack can still confirm */
+#define DRBD_PREVIOUS_UUIDS	8
+
 /* The UUID set of a device */
 struct drbd_uuids {
 	u64 current_uuid;	/* identifies the data on the local disk */
@@ -269,8 +272,8 @@ struct drbd_uuids {
 	 * have it, so it enters the history with the next @current_uuid
 	 */
 	u64 abandoned;
-	/* @current_uuid before the last rotation, or 0; not persistent */
-	u64 previous;
+	/* @current_uuid before each rotation, newest first; not persistent */
+	u64 previous[DRBD_PREVIOUS_UUIDS];
 	/*
 	 * mask of the disconnected peers that count as unconfirmed until the
 	 * first write arrives; see unreachable_followers(); not persistent
