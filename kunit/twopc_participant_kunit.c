@@ -92,6 +92,27 @@ static void twopc_lost_quorum_test(struct kunit *test)
 	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_RETRY, 1));
 }
 
+static void twopc_unaware_peer_test(struct kunit *test)
+{
+	struct drbd_twopc_env env = { .diskless = BIT(0), .unaware = BIT(2) };
+	struct drbd_twopc_msg msg = {
+		.volume = NOV,
+		.initiator = 0,
+		.target = 2,
+		.mask = DRBD_STATE_CONN,
+		.value = FIELD_PREP(DRBD_STATE_CONN, DRBD_C_CONNECTED),
+	};
+
+	KUNIT_EXPECT_TRUE(test, drbd_twopc_vote_too_early(&env, &msg));
+	swap(msg.initiator, msg.target);
+	KUNIT_EXPECT_TRUE(test, drbd_twopc_vote_too_early(&env, &msg));
+	msg.target = 3;
+	KUNIT_EXPECT_FALSE(test, drbd_twopc_vote_too_early(&env, &msg));
+	msg.target = 0;
+	env.unaware = 0;
+	KUNIT_EXPECT_FALSE(test, drbd_twopc_vote_too_early(&env, &msg));
+}
+
 /* A YES would report node 3 as reachable, although it was never asked. */
 static void twopc_forward_failed_test(struct kunit *test)
 {
@@ -844,6 +865,7 @@ static struct kunit_case twopc_participant_cases[] = {
 	KUNIT_CASE_PARAM(twopc_bad_packet_test, bad_gen_params),
 	KUNIT_CASE(twopc_wait_for_verdict_test),
 	KUNIT_CASE(twopc_lost_quorum_test),
+	KUNIT_CASE(twopc_unaware_peer_test),
 	KUNIT_CASE(twopc_forward_failed_test),
 	KUNIT_CASE(twopc_readers_test),
 	KUNIT_CASE(twopc_transient_test),

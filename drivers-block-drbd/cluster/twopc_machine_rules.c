@@ -895,23 +895,6 @@ static void twopc_forward_prepare(struct drbd_twopc *tp,
 	twopc_add_send(acts, tp->votes.asked, &tp->msg);
 }
 
-/*
- * A diskless Primary relies on our quorum, and resumes I/O when its empty
- * transaction commits. If we have just lost quorum, our YES on the control
- * stream could overtake the P_STATE that says so. The state worker sends that
- * packet (effects_pending) and then schedules our own empty transaction
- * (empty_pending), which follows it on the data stream. Wait for both. A peer
- * that is lost after we have forwarded the PREPARE has to vote all the same.
- */
-static bool twopc_vote_too_early(const struct drbd_twopc_env *env,
-				 const struct drbd_twopc_msg *msg)
-{
-	return (env->empty_pending || env->effects_pending) &&
-	       !env->quorate && env->have_disk && !env->primary &&
-	       drbd_twopc_is_empty(msg) &&
-	       env->primary_peers & drbd_node_mask(msg->initiator);
-}
-
 static void twopc_check_done(struct drbd_twopc *tp,
 			     const struct drbd_twopc_env *env,
 			     const struct drbd_twopc_local *local,
@@ -919,7 +902,7 @@ static void twopc_check_done(struct drbd_twopc *tp,
 {
 	twopc_stop_reader_timer(tp, acts);
 	if (local->rv == DRBD_SS_IN_TRANSIENT_STATE ||
-	    twopc_vote_too_early(env, &tp->msg)) {
+	    drbd_twopc_vote_too_early(env, &tp->msg)) {
 		twopc_reply_to_parents(tp, DRBD_TWOPC_RETRY, acts);
 		return;
 	}
@@ -1062,7 +1045,7 @@ static void twopc_participant_prepare(struct drbd_twopc *tp,
 		return;
 	}
 	if (!twopc_is_active(tp, msg->initiator, msg->tid) &&
-	    twopc_vote_too_early(env, msg)) {
+	    drbd_twopc_vote_too_early(env, msg)) {
 		twopc_reject_prepare(from, msg, DRBD_TWOPC_RETRY, acts);
 		return;
 	}

@@ -351,3 +351,35 @@ bool drbd_twopc_outdates(const struct drbd_twopc_msg *msg, int node)
 	return drbd_twopc_is_disconnect(msg) && msg->target == node &&
 	       msg->mask & DRBD_STATE_PDSK;
 }
+
+/*
+ * A diskless @client that has restarted does not know that it has left the disk
+ * of @node behind. Until that node knows, the two must not connect: the client
+ * would preserve its quorum if we were lost.
+ */
+static bool breaks_tie_for_stale(const struct drbd_twopc_env *env, int client,
+				 int node)
+{
+	return env->diskless & drbd_node_mask(client) &&
+	       env->unaware & drbd_node_mask(node);
+}
+
+/*
+ * A diskless Primary relies on our quorum, and resumes I/O when its empty
+ * transaction commits. If we have just lost quorum, our YES on the control
+ * stream could overtake the P_STATE that says so. The state worker sends that
+ * packet (effects_pending) and then schedules our own empty transaction
+ * (empty_pending), which follows it on the data stream. Wait for both. A peer
+ * that is lost after we have forwarded the PREPARE has to vote all the same.
+ */
+bool drbd_twopc_vote_too_early(const struct drbd_twopc_env *env,
+			       const struct drbd_twopc_msg *msg)
+{
+	if (drbd_twopc_is_connect(msg) && msg->target != DRBD_NO_NODE)
+		return breaks_tie_for_stale(env, msg->initiator, msg->target) ||
+		       breaks_tie_for_stale(env, msg->target, msg->initiator);
+	return (env->empty_pending || env->effects_pending) &&
+	       !env->quorate && env->have_disk && !env->primary &&
+	       drbd_twopc_is_empty(msg) &&
+	       env->primary_peers & drbd_node_mask(msg->initiator);
+}

@@ -164,6 +164,7 @@ struct drbd_twopc_env {
 	u64 diskless;			/* option bitmap off, for some volume */
 	u64 up_to_date;			/* on some volume */
 	u64 overtaken;			/* see drbd_overtaken_nodes() */
+	u64 unaware;			/* see drbd_unaware_peers() */
 	bool primary;
 	bool empty_pending;		/* our empty transaction is due */
 	bool effects_pending;		/* of a committed state change */
@@ -212,6 +213,8 @@ void drbd_twopc_init(struct drbd_twopc *tp, int me);
 struct drbd_twopc_id drbd_twopc_active(const struct drbd_twopc *tp);
 bool drbd_twopc_is_resize(const struct drbd_twopc *tp, int initiator, u32 tid);
 bool drbd_twopc_connects(const struct drbd_twopc *tp, int peer);
+bool drbd_twopc_vote_too_early(const struct drbd_twopc_env *env,
+			       const struct drbd_twopc_msg *msg);
 bool drbd_twopc_votes_are_stale(const struct drbd_twopc *tp,
 				const struct drbd_twopc_env *env);
 

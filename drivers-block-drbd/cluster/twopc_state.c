@@ -102,6 +102,44 @@ static u64 drbd_overtaken_nodes(struct drbd_resource *res)
 }
 
 /*
+ * Mask of the peers that our disk has left behind, but that still report a good
+ * disk with quorum. Our UUIDs have yet to reach them.
+ */
+static u64 drbd_unaware_peers(struct drbd_resource *res)
+{
+	const struct drbd_state_vector *s = &res->st.s;
+	struct drbd_device *dev;
+	unsigned long volume;
+	u64 nodes = 0;
+	unsigned int c;
+
+	if (!s->quorum_on || res->cluster.had_two_primaries)
+		return 0;
+	xa_for_each(&res->devices, volume, dev) {
+		const struct drbd_uuids *ids = &dev->uuids;
+
+		if (drbd_req_disk(dev) < DRBD_D_OUTDATED)
+			continue;
+		for (c = 0; c < s->nconn; c++) {
+			int n = s->conn[c].node_id;
+			struct drbd_peer_device *pd = drbd_device_peer(dev, n);
+
+			if (!pd || !pd->uuids_valid || !ids->slots[n].uuid ||
+			    drbd_pd_repl(pd) == DRBD_R_OFF)
+				continue;
+			if (pd->state.conn == DRBD_R_ESTABLISHED &&
+			    pd->state.disk >= DRBD_D_CONSISTENT &&
+			    pd->state.quorum &&
+			    !drbd_peer_has_uuid(&pd->uuids,
+						ids->current_uuid) &&
+			    drbd_uuid_known(ids, pd->uuids.current_uuid))
+				nodes |= drbd_node_mask(n);
+		}
+	}
+	return nodes;
+}
+
+/*
  * Would our own transaction take the only good disk that we know of away from
  * the @primaries among our peers? They may agree, as they learn with a delay
  * that another disk has become a sync target. Or they know before us that its
@@ -130,6 +168,7 @@ void drbd_twopc_fill_env(struct drbd_resource *res, struct drbd_twopc_env *env)
 	*env = (struct drbd_twopc_env) {
 		.members = s->old.members,
 		.overtaken = drbd_overtaken_nodes(res),
+		.unaware = drbd_unaware_peers(res),
 		.primary = s->old.role == DRBD_ROLE_PRIMARY,
 		.quorate = drbd_state_all_quorate(s, DRBD_OLD),
 		.empty_pending = res->cluster.empty_due ||
