@@ -119,6 +119,31 @@ static bool drbd_claim_rotation(struct drbd_device *dev, bool forced,
 	return true;
 }
 
+/*
+ * If most disks are out of reach, our quorum may rest on their votes for a
+ * peer. Such a voter could make up a quorum with a stale disk until that peer
+ * has passed on the new UUID. So suspend I/O until the "primary-resume"
+ * two-phase commit, which follows the UUID on each data stream.
+ */
+static void drbd_hold_for_far_voters(struct drbd_device *dev)
+{
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_state_dev *sd;
+	struct drbd_change chg;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_HARD | DRBD_CHG_FORCE_RECALC);
+	chg.cause = "new-uuid";
+	sd = drbd_req_state(dev);
+	if (!sd || !st->s.quorum_on || !sd->quorum_computed.borrowed ||
+	    2 * sd->quorum_computed.visible >= sd->quorum_computed.voters ||
+	    !(drbd_absent_disks(dev, DRBD_D_DISKLESS) & st->s.old.members)) {
+		drbd_change_cancel(&chg);
+		return;
+	}
+	st->s.new.resume_held = true;
+	drbd_change_end(&chg);
+}
+
 /* Returns false if drbd_claim_rotation() fails. */
 static bool drbd_new_uuid_diskless(struct drbd_device *dev, bool forced)
 {
@@ -177,6 +202,8 @@ static bool drbd_new_uuid_diskless(struct drbd_device *dev, bool forced)
 	if (tell)
 		drbd_outdate_disk(dev, "new-uuid");
 	drbd_send_uuids_to_connected(dev, tell, 0, exposed, weak);
+	if (tell)
+		drbd_hold_for_far_voters(dev);
 	return true;
 }
 
