@@ -134,6 +134,8 @@ static void drbd_state_refresh_peer(struct drbd_states *st,
 	sp->oos_bits = drbd_volume_out_of_sync(dev, node);
 	if (sp->old.repl == DRBD_R_OFF || sp->old.disk != DRBD_D_INCONSISTENT)
 		sp->finishing = false;
+	sp->raised = dev->raised & drbd_node_mask(node) &&
+		     drbd_rival_report_pending(dev);
 	if (!pd)
 		return;
 	sp->finished &= sp->old.repl > DRBD_R_ESTABLISHED &&

@@ -266,10 +266,15 @@ static void finish_negotiation(const struct rule_ctx *at)
 
 /*
  * The link fails between our vote for a connect and its COMMIT. The peer may
- * have committed, which makes an Outdated disk with our data UpToDate.
+ * have committed, which makes an Outdated disk with our data UpToDate. So does
+ * its connect to a diskless Primary, whose report can be lost with the link.
  */
 static bool peer_raised_unseen(const struct rule_ctx *at)
 {
+	if (at->pd->raised && at->pd->old.repl >= DRBD_R_ESTABLISHED &&
+	    at->pd->old.disk == DRBD_D_OUTDATED &&
+	    at->pd->new.disk == DRBD_D_OUTDATED)
+		return true;
 	return at->conn->voted && at->conn->old.cstate == DRBD_C_CONNECTING &&
 	       at->conn->new.cstate < DRBD_C_CONNECTING &&
 	       at->pd->new.disk == DRBD_D_OUTDATED &&
