@@ -797,6 +797,8 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 		memset(&pd->uuids, 0, sizeof(pd->uuids));
 	pd->uuids_valid = true;
 	pd->uuids_before_attach = false;
+	if (!got->bitmap[dev->res->node_id])
+		pd->untracked_uuid = got->current_uuid;
 	unconfirmed = drbd_conn_is_84(pd->conn) ||
 		      (connecting && dev->exposed.marks & drbd_node_mask(node));
 	if (drbd_uuid_store(&dev->uuids, &env, node, got, pd->told.current_uuid,

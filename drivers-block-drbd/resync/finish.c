@@ -195,7 +195,8 @@ static void drbd_resync_keep_unconfirmed(struct drbd_device *dev,
 
 /*
  * May the source have the last UUID of a lost Primary that is fencing us? That
- * one does not know that we have missed it, and will not fence us again.
+ * one does not know that we have missed it, and will not fence us again. The
+ * source may have set a bitmap UUID for us since, for the sake of this resync.
  */
 static bool drbd_source_follows_fencer(struct drbd_peer_device *pd)
 {
@@ -204,7 +205,9 @@ static bool drbd_source_follows_fencer(struct drbd_peer_device *pd)
 
 	for (c = 0; c < s->nconn; c++) {
 		if (drbd_state_may_fence_us(s, c))
-			return !pd->uuids.bitmap[s->node_id];
+			return !pd->uuids.bitmap[s->node_id] ||
+			       drbd_uuid_equal(pd->uuids.current_uuid,
+					       pd->untracked_uuid);
 	}
 	return false;
 }

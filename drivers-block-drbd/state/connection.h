@@ -559,6 +559,8 @@ struct drbd_connection {
  *   instead
  * @attach_uuid: a new UUID that the peer is to adopt, but that was sent while
  *   our disk was Negotiating; or 0 [S]
+ * @untracked_uuid: the last current UUID that the peer has reported without a
+ *	bitmap UUID for this node [S]
  * @acked_uuid: the last new current UUID under which the peer has acked a write
  * @target_until: until then, in jiffies, the P_STATE can be in transit that
  *   shows that a transaction has made the peer a sync target, or that it is
@@ -642,6 +644,7 @@ struct drbd_peer_device {
 	enum drbd_disk sent_disk;
 	atomic64_t up_to_date_until;
 	u64 attach_uuid;
+	u64 untracked_uuid;
 	u64 acked_uuid;
 	u64 target_until;
 	u64 failed_uuid;
