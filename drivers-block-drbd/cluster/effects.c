@@ -117,6 +117,11 @@ bool drbd_primary_replaced(struct drbd_peer_device *pd, enum drbd_repl repl)
 	if (st->s.dev[d].old.have_quorum &&
 	    drbd_state_has_good_data(&st->s, d, DRBD_OLD))
 		return false;
+	/* Our sync source had that UUID too, but may lack its last writes. */
+	if (pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY &&
+	    pd->uuids.dirty_bits && dev->exposed.successor &&
+	    drbd_uuid_equal(pd->uuids.current_uuid, dev->exposed.successor))
+		return true;
 	/* A diskless peer lists no bitmap UUIDs. */
 	return pd->uuids.bitmap_mask &&
 	       drbd_diskless_peer_ahead(&dev->uuids, &pd->uuids, &dev->exposed);
@@ -205,6 +210,8 @@ static void drbd_state_refresh_inputs(struct drbd_states *st)
 		dev->io.valid = false;
 		sd->current_uuid = dev->uuids.current_uuid;
 		sd->exposed_uuid = dev->uuids.exposed;
+		if (s->old.role != DRBD_ROLE_PRIMARY)
+			dev->exposed.successor = 0;
 		sd->open = dev->openers;
 		sd->writable = dev->writable;
 		/* In 8.4, a reader prevents a demotion just like a writer. */

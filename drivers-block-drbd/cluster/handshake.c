@@ -916,6 +916,7 @@ static void drbd_handshake_store_result(struct drbd_peer_device *pd,
 					struct drbd_handshake_result *r)
 {
 	struct drbd_connection *conn = pd->conn;
+	struct drbd_device *dev = pd->dev;
 
 	spin_lock_irq(&conn->res->st.lock);
 	if ((r->outcome == DRBD_OUTCOME_CONNECT ||
@@ -926,6 +927,10 @@ static void drbd_handshake_store_result(struct drbd_peer_device *pd,
 			drbd_warn(pd, "peer has the data of another Primary; demote this node to connect\n");
 		r->outcome = DRBD_OUTCOME_RETRY;
 	}
+	if (r->outcome == DRBD_OUTCOME_CONNECT &&
+	    r->repl == DRBD_R_WF_BITMAP_T &&
+	    drbd_diskless_peer_ahead(&dev->uuids, &pd->uuids, &dev->exposed))
+		dev->exposed.successor = pd->uuids.current_uuid;
 	if (pd->hs_uuids)
 		pd->hs = *r;
 	spin_unlock_irq(&conn->res->st.lock);

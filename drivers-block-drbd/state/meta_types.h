@@ -130,6 +130,8 @@ struct drbd_exposed_uuid {
 	u64 newest;
 	/* mask of the peers that were left behind by @newest */
 	u64 absent;
+	/* UUID of a sync source that was ahead of this Primary, or 0 */
+	u64 successor;
 	/* UUID last exposed for another Primary */
 	u64 followed;
 	/* the nodes that @followed left behind, until they send UUIDs */
