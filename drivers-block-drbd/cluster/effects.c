@@ -251,8 +251,9 @@ static bool drbd_voter_may_be_newer(const struct drbd_peer_device *pd,
 
 /*
  * A lost diskless Primary is no voter, but it can make the Outdated disks of
- * its generation UpToDate. Is there one that has no successor here? One in
- * @outlived is of an older generation, unless it has followed a second Primary.
+ * its generation UpToDate. Is there one that has no successor here? A promotion
+ * alone does not make one. One in @outlived is of an older generation, unless
+ * it has followed a second Primary.
  */
 static bool drbd_diskless_primary_lost(const struct drbd_resource *res,
 				       unsigned int d, u64 outlived)
@@ -267,7 +268,8 @@ static bool drbd_diskless_primary_lost(const struct drbd_resource *res,
 
 		if (sc->new.peer_role == DRBD_ROLE_PRIMARY)
 			return false;
-		if (outlived & node && !sc->two_primaries)
+		if (outlived & node &&
+		    (!sc->two_primaries || s->old.role == DRBD_ROLE_PRIMARY))
 			continue;
 		if (sc->new.cstate < DRBD_C_CONNECTED &&
 		    !drbd_state_pd(s, d, c)->bitmap)
@@ -275,7 +277,7 @@ static bool drbd_diskless_primary_lost(const struct drbd_resource *res,
 				sc->old.was_primary ||
 				res->cluster.unseen_primaries & node;
 	}
-	return lost && s->old.role != DRBD_ROLE_PRIMARY;
+	return lost;
 }
 
 /*
