@@ -248,7 +248,7 @@ void drbd_dispatch_init(void);
 int drbd_receiver_start(struct drbd_connection *conn);
 void drbd_receiver_stop(struct drbd_connection *conn);
 void drbd_run_handshake_helpers(struct drbd_peer_device *pd,
-				unsigned int notices, bool target);
+				unsigned int notices);
 void drbd_collect_revert_limits(struct drbd_peer_device *pd,
 				struct drbd_handshake *h);
 

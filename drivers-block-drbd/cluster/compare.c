@@ -210,7 +210,7 @@ static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 
 /* Log the notices of a comparison and run their helpers. */
 static void drbd_handshake_handle_notices(struct drbd_peer_device *pd,
-					  unsigned int notices, bool target)
+					  unsigned int notices)
 {
 	if (notices & DRBD_HS_BAD_POLICY)
 		drbd_err(pd, "after-sb policy is invalid for these roles\n");
@@ -231,7 +231,7 @@ static void drbd_handshake_handle_notices(struct drbd_peer_device *pd,
 		drbd_info(pd, "peer is a sync target; waiting for a connection to its source\n");
 	if (notices & DRBD_HS_SPLIT_BRAIN)
 		drbd_err(pd, "split brain, not resolved: disconnecting\n");
-	drbd_run_handshake_helpers(pd, notices, target);
+	drbd_run_handshake_helpers(pd, notices);
 }
 
 static void drbd_log_uuid_decision(struct drbd_peer_device *pd,
@@ -315,8 +315,7 @@ void drbd_handshake_compare(struct drbd_peer_device *pd, bool attach,
 			  drbd_strategy_is_target(r->d.strategy) ? "this node" :
 								   "the peer");
 	kfree(h);
-	drbd_handshake_handle_notices(pd, notices | r->notices,
-				      drbd_strategy_is_target(r->d.strategy));
+	drbd_handshake_handle_notices(pd, notices | r->notices);
 }
 
 /*

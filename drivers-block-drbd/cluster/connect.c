@@ -77,23 +77,24 @@ static int drbd_conn_start_handshake(struct drbd_connection *conn)
 /*
  * Run the helpers for the @notices of a UUID comparison. A helper may outlast
  * twopc-timeout, so further attempts to connect do not repeat it. A split brain
- * counts as a new one if either current UUID has changed, or the direction of
- * the resync; @target is set if this node is to be overwritten.
+ * counts as a new one if either current UUID has changed. So it does after a
+ * role change, as another after-sb policy may then choose the other victim.
  */
 void drbd_run_handshake_helpers(struct drbd_peer_device *pd,
-				unsigned int notices, bool target)
+				unsigned int notices)
 {
 	struct drbd_connection *conn = pd->conn;
 	struct drbd_resource *res = conn->res;
 
 	if (drbd_conn_cstate(conn) < DRBD_C_CONNECTED) {
 		u64 uuids = pd->told.current_uuid ^ pd->uuids.current_uuid;
+		u8 roles = READ_ONCE(res->st.s.old.role) << 2 | pd->state.role;
 
 		if (!drbd_uuid_equal(uuids, pd->notified_uuids) ||
-		    target != pd->notified_target)
+		    roles != pd->notified_roles)
 			pd->notified &= ~DRBD_HS_INITIAL_SPLIT_BRAIN;
 		pd->notified_uuids = uuids;
-		pd->notified_target = target;
+		pd->notified_roles = roles;
 		notices &= ~pd->notified;
 		if (notices & DRBD_HS_MAYBE_UNUSED)
 			pd->unused_since = jiffies;

@@ -498,9 +498,8 @@ void drbd_outdate_older_disk(struct drbd_peer_device *pd)
  */
 static bool drbd_wait_uuids_unfrozen(struct drbd_peer_device *pd)
 {
-	struct drbd_states *st = &pd->dev->res->st;
-
-	return !wait_event_interruptible(st->wait, !drbd_uuids_frozen(pd->dev));
+	return !wait_event_interruptible(pd->dev->res->st.wait,
+					 !drbd_uuids_frozen(pd->dev));
 }
 
 /*
@@ -606,7 +605,8 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 
 	if (!drbd_peer_uuids_expected(pd->conn, &connecting))
 		return 0;
-	drbd_ping_weak_primaries(pd->conn, weak);
+	if (READ_ONCE(pd->conf.bitmap))	/* see new_current_forks() */
+		drbd_ping_weak_primaries(pd->conn, weak);
 	drbd_new_uuid_wait_stored(pd, weak);
 	if (!connecting && !drbd_wait_uuids_unfrozen(pd))
 		return -EINTR;
@@ -626,7 +626,8 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 	drbd_uuid_announced(&dev->uuids, &env, node, uuid);
 	pd->disk_failing = env.peer[node].role == DRBD_ROLE_PRIMARY &&
 			   weak & drbd_node_mask(node);
-	if (pd->disk_failing && !pd->failed_uuid)
+	if (pd->disk_failing && !pd->failed_uuid &&
+	    drbd_uuid_is_behind(&dev->uuids, uuid))
 		pd->failed_uuid = uuid;
 	until = atomic64_read(&pd->up_to_date_until);
 	was_good = time_before64(get_jiffies_64(), until);

@@ -565,8 +565,8 @@ struct drbd_connection {
  * @target_until: until then, in jiffies, the P_STATE can be in transit that
  *   shows that a transaction has made the peer a sync target, or that it is
  *   Behind; 0 if none is due
- * @failed_uuid: the first UUID that the peer has sent as a Primary without a
- *   working disk, or 0; its disk cannot have a later one
+ * @failed_uuid: the first new UUID that the peer has sent as a Primary without
+ *   a working disk, or 0; its disk cannot have a later one
  * @disk_failing: since its last P_STATE, the peer has sent P_CURRENT_UUID as a
  *   Primary that lists itself as weak
  * @told_primary: the last P_STATE sent said that we are Primary; under
@@ -612,7 +612,7 @@ struct drbd_connection {
  * @notified: handshake: the DRBD_HS_* notices whose helpers have run since the
  *   connection was last Connected or StandAlone
  * @notified_uuids: handshake: XOR of the current UUIDs that were last compared
- * @notified_target: handshake: that comparison made this node the sync target
+ * @notified_roles: handshake: the roles of both nodes in that comparison
  * @unused_since: handshake: jiffies when @notified got DRBD_HS_MAYBE_UNUSED
  * @logged: resync strategy last logged
  * @hs_disk: handshake: the peer's disk state to apply on commit
@@ -685,7 +685,7 @@ struct drbd_peer_device {
 	bool hs_superseded;
 	unsigned int notified;
 	u64 notified_uuids;
-	bool notified_target;
+	u8 notified_roles;
 	unsigned long unused_since;
 	enum drbd_strategy logged;
 	enum drbd_disk hs_disk;
