@@ -164,6 +164,8 @@ static const struct rule_row rule_rows[] = {
 	  "p0.repl=SyncSource p0.pdsk=Inconsistent" },
 	{ "invalidate: not with a bad peer", 3, "p1.pdsk=Diskless p2.pdsk=Outdated",
 	  "p0.repl=StartingSyncT", 0, "disk=Outdated" },
+	{ "invalidate: not with a peer that was left behind", 2, "p1.peer_uuid=0x2000",
+	  "p0.repl=StartingSyncT", 0, "disk=Outdated" },
 	{ "invalidate: from the second peer", 2, "", "p1.repl=StartingSyncT", 0,
 	  "disk=Inconsistent p0.repl=PausedSyncT" },
 	{ "8.4 upgrade: not while Off", 1, "OFF0 disk=Consistent c0.apv=101", "p0.rs_susp_user=1",

@@ -42,15 +42,16 @@ static bool drbd_peer_has_disk(struct drbd_peer_device *pd)
 }
 
 /*
- * Is the peer's disk older than ours, and not UpToDate? A resync from it brings
- * no usable data, but leaves our UUID in the history of the older generation.
- * The nodes that still have that UUID would then report a split brain.
+ * Is the peer's disk older than our Inconsistent one? A resync from it would
+ * undo writes, but leave their UUID in the history of the older generation.
+ * For a better disk, see drbd_resync_refuse_older_source().
  */
 static bool drbd_source_is_stale(struct drbd_peer_device *pd)
 {
 	guard(spinlock_irq)(&pd->dev->res->st.lock);
 	return pd->uuids_valid && !drbd_conn_is_84(pd->conn) &&
-	       pd->state.disk < DRBD_D_UP_TO_DATE && drbd_source_is_older(pd);
+	       drbd_req_disk(pd->dev) == DRBD_D_INCONSISTENT &&
+	       drbd_source_is_older(pd);
 }
 
 static bool drbd_resync_is_starting(struct drbd_peer_device *pd)

@@ -445,8 +445,8 @@ static void update_source_pause(const struct rule_ctx *at)
 
 /*
  * A full resync sets the bits for all peers, so any can take over as source. It
- * stays Established, and just answers requests. Not a peer with a worse disk,
- * which could take this one back to an older generation.
+ * stays Established, and just answers requests. Not a peer with a worse disk or
+ * another UUID than the source, which could take this one back to older data.
  */
 static void pause_other_peers(const struct rule_ctx *at)
 {
@@ -457,7 +457,8 @@ static void pause_other_peers(const struct rule_ctx *at)
 		return;
 	drbd_state_for_each_pd(at->s, at->d, pd) {
 		if (pd != at->pd && pd->new.disk >= at->pd->old.disk &&
-		    pd->new.repl == DRBD_R_ESTABLISHED)
+		    pd->new.repl == DRBD_R_ESTABLISHED &&
+		    drbd_uuid_equal(pd->current_uuid, at->pd->current_uuid))
 			pd->new.repl = DRBD_R_PAUSED_SYNC_T;
 	}
 }
