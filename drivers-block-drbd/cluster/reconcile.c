@@ -330,9 +330,9 @@ void drbd_reconcile_wait_recheck(struct drbd_resource *res)
 {
 	unsigned long end = jiffies + HZ;
 
-	/* Bits are cleared without a state change, so poll. */
 	while (drbd_any_recheck_pending(res) && time_before(jiffies, end) &&
 	       !signal_pending(current))
+		/* Bits are cleared without a state change, so poll. */
 		schedule_timeout_interruptible(HZ / 100);
 }
 
