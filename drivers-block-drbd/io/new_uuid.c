@@ -344,6 +344,18 @@ void drbd_new_uuid_confirm_work(struct work_struct *work)
 	scoped_guard(spinlock_irq, &dev->res->st.lock)
 		bio_list_merge_init(&bios, &dev->confirm_bios);
 	drbd_md_sync(dev);
+	scoped_guard(spinlock_irq, &dev->res->st.lock) {
+		const struct drbd_io_state *io = drbd_io_state(dev);
+
+		/* Quorum may be lost by now; see drbd_req_complete(). */
+		if (io->error) {
+			bio_list_for_each(bio, &bios)
+				bio->bi_status = BLK_STS_IOERR;
+		} else if (!io->quorate) {
+			bio_list_merge_init(&dev->waiting, &bios);
+			drbd_req_kick_waiting(dev);
+		}
+	}
 	while ((bio = bio_list_pop(&bios)))
 		bio_endio(bio);
 }

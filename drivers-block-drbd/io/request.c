@@ -275,7 +275,7 @@ void drbd_req_end_master(struct drbd_req *req, blk_status_t status)
 	if (status)
 		req->master->bi_status = status;
 	bio_end_io_acct(req->master, req->begun);
-	if (likely(!dev->md_unconfirmed) ||
+	if (likely(!dev->md_unconfirmed) || status ||
 	    !drbd_new_uuid_hold_bio(dev, req->master,
 				    drbd_req_acked_peers(req)))
 		bio_list_add(&dev->res->finished, req->master);
