@@ -514,6 +514,13 @@ static void diskless_lags_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_diskless_peer_behind(&f->ids, view, &confirmed, false));
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_peer_behind(&f->ids, view, &held, false));
 	KUNIT_EXPECT_TRUE(test, drbd_diskless_peer_behind(&f->ids, view, &held, true));
+	/* The local disk has C, by a resync or as a generation of its own. */
+	f->ids.current_uuid = C;
+	held.created = C;
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_peer_behind(&f->ids, view, &held, false));
+	held.created = B;
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_peer_behind(&f->ids, view, &held, false));
+	f->ids.current_uuid = A;
 	view->current_uuid = A;
 	KUNIT_EXPECT_TRUE(test, drbd_diskless_peer_behind(&f->ids, view, &held, false));
 	/* The held writes of B complete, while C stays unconfirmed. */

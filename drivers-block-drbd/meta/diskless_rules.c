@@ -701,6 +701,10 @@ bool drbd_diskless_peer_behind(const struct drbd_uuids *ids,
 		return false;
 	if (!exposed->unconfirmed || io_error)
 		return true;
+	/* Our own disk has since moved on from the unconfirmed generation. */
+	if (drbd_uuid_equal(ids->exposed, ids->current_uuid) &&
+	    !drbd_uuid_equal(ids->exposed, exposed->created))
+		return true;
 	if (exposed->predecessors[0])
 		return !uuid_list_has(exposed->predecessors,
 				      view->current_uuid);
