@@ -131,6 +131,28 @@ def test_assumed_space_then_all_disks_grow(cluster, nodes, diskless, first):
     finish(lab, resource)
 
 
+def test_three_disks_follow_a_larger_one(cluster):
+    """They have missed its resize, and keep reporting each other's old limits after their disks have grown."""
+    lab, resource, diskful = bring_up(cluster, 4)
+    larger = lab[3]
+    isolate(resource, larger)
+    lab.parallel(lambda node: lower(node, MEDIUM))
+    larger.sh(f"drbdadm -- --assume-peer-has-space resize {resource.name}")
+    assert [size(node) for node in lab] == [SMALL] * 3 + [MEDIUM]
+    resource.primary(larger)
+    data = Fio(resource.device, MIB, offset=(SMALL + 1) * MIB)
+    data.write(larger)
+    resource.secondary(larger)
+    for peer in lab.nodes[:3]:
+        connect(resource, larger, peer)
+    lab[0].sh("dmesg | grep 'asking the other nodes for space'")
+    settled(lab, resource, diskful, MEDIUM)
+    resource.primary(lab[1])
+    data.verify(lab[1])
+    resource.secondary(lab[1])
+    finish(lab, resource)
+
+
 @pytest.mark.parametrize("nodes", [2, pytest.param(3, marks=long)])
 def test_offline_growth(cluster, nodes):
     """Disks that grew while the resource was down give a larger device, whose new area is resynced."""

@@ -208,10 +208,11 @@ int drbd_bitmap_enable(struct drbd_device *dev);
 
 /* A resize command in progress; sizes are in sectors */
 struct drbd_resize_request {
-	struct drbd_device *dev;	/* with a disk reference held */
+	struct drbd_device *dev;	/* with a disk reference, or @query */
 	u64 user_size;			/* 0 for the largest possible */
 	unsigned int flags;		/* DRBD_SIZE_* */
 	u64 own_max;			/* limit of the local disk */
+	bool query;			/* only collect the votes */
 	u64 possible;			/* output: limit of all disks */
 	int err;			/* output: enum drbd_ret, or 0 */
 };
@@ -225,12 +226,15 @@ int drbd_sizes_peer_state(struct drbd_peer_device *pd,
 			  const struct drbd_wire_state *state);
 int drbd_send_sizes(struct drbd_peer_device *pd, unsigned int flags);
 void drbd_sizes_reset(struct drbd_peer_device *pd);
+void drbd_sizes_query_work(struct work_struct *work);
 
 /* Two-phase commit hooks */
 void drbd_resize_fill_request(const struct drbd_resize_request *r,
 			      struct drbd_twopc_request *req);
 void drbd_resize_prepare_reply(struct drbd_resource *res, int volume,
-			       struct drbd_twopc_local *local);
+			       u64 user_size, struct drbd_twopc_local *local);
+void drbd_sizes_expire_votes(struct drbd_resource *res,
+			     const struct drbd_twopc_msg *msg);
 void drbd_resize_in_doubt(struct drbd_resource *res, int volume, u64 user_size);
 enum drbd_rv drbd_resize_decide(struct drbd_resize_request *r,
 				const struct drbd_twopc_reply *reply,

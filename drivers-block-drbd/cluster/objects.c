@@ -389,6 +389,7 @@ struct drbd_device *drbd_device_create(struct drbd_resource *res, u32 minor,
 	spin_lock_init(&dev->bm_lock);
 	init_rwsem(&dev->bm_size);
 	mutex_init(&dev->resizing);
+	INIT_DELAYED_WORK(&dev->query_work, drbd_sizes_query_work);
 	dev->intervals = RB_ROOT_CACHED;
 	dev->ahead_writes = RB_ROOT;
 	drbd_actlog_init(dev);
@@ -464,6 +465,8 @@ void drbd_device_stop(struct drbd_device *dev)
 	struct drbd_connection *conn;
 	struct drbd_peer_device *pd;
 
+	/* It sends the capacity, which del_gendisk() resets. */
+	disable_delayed_work_sync(&dev->query_work);
 	/* drbd_backing_unlink() needs the gendisk in sysfs. */
 	flush_work(&dev->release_work);
 	del_gendisk(dev->disk);

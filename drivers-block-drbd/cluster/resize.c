@@ -30,6 +30,7 @@
  * stale, and udev opens a device briefly. If the peer neither refuses nor
  * changes its size, drop the connection and retry later.
  */
+#define RETRIES_TO_QUERY	3
 #define RETRIES_TO_REFUSE	5
 #define RETRIES_TO_DROP		10
 
@@ -469,9 +470,11 @@ static void drbd_sizes_decide(struct drbd_peer_device *pd,
 	/*
 	 * If the peer has committed a resize that we have missed, the others
 	 * have agreed to it too. They may still be echoing each other's old
-	 * d_size.
+	 * d_size. Likewise if a query has found the space.
 	 */
-	if (pd->dev->resize_in_doubt && x->here.smallest_attached &&
+	if ((pd->dev->resize_in_doubt ||
+	     x->offer.c_size <= pd->dev->voted_size) &&
+	    x->here.smallest_attached &&
 	    (x->offer.has_data || x->offer.diskless))
 		x->here.smallest_attached =
 			max(x->here.smallest_attached, x->offer.c_size);
@@ -663,6 +666,85 @@ static void drbd_sizes_catch_up(struct drbd_device *dev)
 }
 
 /*
+ * A d_size includes those that its sender has received, so in a cycle of
+ * connections an old value outlives the growth of all disks. The votes on a
+ * resize are first-hand. Prepare one to the current size, to collect them.
+ */
+void drbd_sizes_query_work(struct work_struct *work)
+{
+	struct drbd_device *dev = container_of(to_delayed_work(work),
+					       struct drbd_device, query_work);
+	struct drbd_resize_request r = {
+		.dev = dev,
+		.user_size = get_capacity(dev->disk),
+		.own_max = DRBD_TWOPC_SIZE_UNLIMITED,
+		.query = true,
+	};
+	struct drbd_local_change own = {
+		.resize = &r,
+		.cause = "size-query",
+		.no_retry = true,
+	};
+	enum drbd_rv rv;
+
+	if (down_trylock(&dev->res->change)) {
+		queue_delayed_work(drbd_wait_wq, &dev->query_work,
+				   msecs_to_jiffies(20));
+		return;
+	}
+	rv = drbd_change_cluster(dev->res, &own);
+	up(&dev->res->change);
+	/* After a collision, the next handshake tries again. */
+	if (rv < DRBD_SS_SUCCESS && rv != DRBD_SS_TIMEOUT &&
+	    rv != DRBD_SS_CONCURRENT_ST_CHG) {
+		guard(spinlock_irq)(&dev->res->st.lock);
+		dev->voted_size = r.user_size;
+	}
+}
+
+/* Forget the votes if the commit of @msg changes the disks, or the size. */
+void drbd_sizes_expire_votes(struct drbd_resource *res,
+			     const struct drbd_twopc_msg *msg)
+{
+	struct drbd_device *dev;
+	unsigned long i;
+
+	if (!msg->resize && !drbd_twopc_is_connect(msg) &&
+	    !(msg->mask & DRBD_STATE_DISK))
+		return;
+	guard(rcu)();
+	guard(spinlock_irq)(&res->st.lock);
+	xa_for_each(&res->devices, i, dev)
+		dev->voted_size = 0;
+}
+
+/*
+ * Start a query if only the d_size of third nodes keeps us from following the
+ * peer. If that has not helped, let the peer refuse us, and ask again next
+ * time. Forget the result one handshake later, when all volumes have theirs.
+ */
+static bool drbd_sizes_start_query(struct drbd_peer_device *pd,
+				   const struct size_exchange *x)
+{
+	struct drbd_size_local alone = x->here;
+	struct drbd_device *dev = pd->dev;
+	struct drbd_size_received r;
+
+	alone.smallest_attached = 0;
+	alone.complete = false;
+	drbd_size_receive(&x->offer, &alone, &r);
+	if (r.size <= x->r.size)
+		return false;
+	guard(spinlock_irq)(&dev->res->st.lock);
+	if (pd->size_retries > RETRIES_TO_QUERY)
+		dev->voted_size = 0;
+	if (pd->size_retries != RETRIES_TO_QUERY || dev->voted_size)
+		return false;
+	queue_delayed_work(drbd_wait_wq, &dev->query_work, 0);
+	return true;
+}
+
+/*
  * Agree on size and logical block size with a connecting peer, whose first
  * @state says how much its sizes count. Bitmaps and writes need the same size
  * on both sides, so the handshake is repeated until both announce the same. An
@@ -712,6 +794,10 @@ int drbd_sizes_handshake(struct drbd_peer_device *pd,
 		drbd_err_ratelimited(pd, "no common size (%llu sectors here, %llu there)\n",
 				     x.here.current_size, x.offer.c_size);
 		return -EPROTO;
+	}
+	if (drbd_sizes_start_query(pd, &x)) {
+		drbd_info(pd, "reconnecting after asking the other nodes for space\n");
+		return -EAGAIN;
 	}
 	drbd_sizes_leave_dataless(pd->dev, &x);
 	if (smaller && !x.here.own_max)
@@ -827,11 +913,17 @@ void drbd_resize_fill_request(const struct drbd_resize_request *r,
 	req->diskful_primary = r->dev->res->st.s.old.role == DRBD_ROLE_PRIMARY;
 }
 
+static bool drbd_resize_keeps_size(struct drbd_device *dev, u64 user_size)
+{
+	return user_size && user_size == get_capacity(dev->disk);
+}
+
 /* Answer a resize PREPARE with the largest size possible here. */
 void drbd_resize_prepare_reply(struct drbd_resource *res, int volume,
-			       struct drbd_twopc_local *local)
+			       u64 user_size, struct drbd_twopc_local *local)
 {
 	struct drbd_device *dev = drbd_device_find(res, volume);
+	bool keeps = dev && drbd_resize_keeps_size(dev, user_size);
 	struct drbd_states *st = &res->st;
 	enum drbd_disk disk = DRBD_D_DISKLESS;
 	unsigned int c;
@@ -849,7 +941,7 @@ void drbd_resize_prepare_reply(struct drbd_resource *res, int volume,
 		disk = st->s.dev[d].old.disk;
 	local->diskful_primary = st->s.old.role == DRBD_ROLE_PRIMARY &&
 				 disk >= DRBD_D_INCONSISTENT;
-	for (c = 0; d >= 0 && c < st->s.nconn; c++) {
+	for (c = 0; d >= 0 && !keeps && c < st->s.nconn; c++) {
 		if (drbd_state_pd(&st->s, d, c)->old.repl > DRBD_R_ESTABLISHED)
 			local->rv = DRBD_SS_RESYNC_RUNNING;
 	}
@@ -879,7 +971,8 @@ void drbd_resize_in_doubt(struct drbd_resource *res, int volume, u64 user_size)
 
 		if (limit && (!user_size || user_size > limit))
 			dev->disk_conf.disk_size = user_size;
-		dev->resize_in_doubt = true;
+		if (!drbd_resize_keeps_size(dev, user_size))
+			dev->resize_in_doubt = true;
 	}
 	drbd_device_put(dev);
 }
@@ -910,6 +1003,11 @@ enum drbd_rv drbd_resize_decide(struct drbd_resize_request *r,
 	struct drbd_size_peer *peers;
 	int i;
 
+	if (r->query) {
+		guard(spinlock_irq)(&dev->res->st.lock);
+		dev->voted_size = reply->max_size;
+		return DRBD_SS_NOTHING_TO_DO;
+	}
 	peers = kzalloc_objs(*peers, DRBD_NODES, GFP_NOIO);
 	if (!peers) {
 		r->err = DRBD_ERR_NOMEM;

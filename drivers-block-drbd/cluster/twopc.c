@@ -247,7 +247,7 @@ static void drbd_twopc_run_action(struct drbd_resource *res,
 					   drbd_twopc_peer_leaves);
 		if (a->msg.resize)
 			drbd_resize_prepare_reply(res, a->msg.volume,
-						  &f->local);
+						  a->msg.size, &f->local);
 		else
 			f->local.rv = drbd_twopc_check_remote(res, &a->msg);
 		break;
@@ -265,6 +265,7 @@ static void drbd_twopc_run_action(struct drbd_resource *res,
 		break;
 	case DRBD_TWOPC_APPLY:
 		f->applied = true;
+		drbd_sizes_expire_votes(res, &a->msg);
 		if (a->msg.resize)
 			f->rv = drbd_resize_apply(res, &a->msg,
 						  &cl->acts.apply);

@@ -241,6 +241,8 @@ struct drbd_read_counters {
  * @resizing: serializes size changes; long hold times
  * @former_size: capacity before the last size change; written under @resizing
  * @resize_in_doubt: we agreed to a resize that others may have applied [S]
+ * @query_work: asks all reachable nodes for the limits of their disks
+ * @voted_size: size that @query_work has found them to allow, or 0 [S]
  * @bm_sending: mask of bitmap slots being sent to a peer, in which
  *   drbd_oos_update_by() clears no bits; protected by @bm_lock
  * @bits_set: counts updates that set bits which the activity log does not cover
@@ -390,6 +392,8 @@ struct drbd_device {
 	struct mutex resizing; /* changes of the size */
 	u64 former_size;
 	bool resize_in_doubt;
+	struct delayed_work query_work;
+	u64 voted_size;
 	u32 bm_sending;
 	atomic_t bits_set;
 	u32 bits_saved;

@@ -253,6 +253,8 @@ static void do_expect(struct step *s)
 		why = UNREST("not as expected: not connected", "n%d", s->node->id);
 	if (flag(s, "alone") && s->node->view.connected)
 		why = UNREST("not as expected: connected", "n%d", s->node->id);
+	if (flag(s, "refused") && !s->node->view.standalone)
+		why = UNREST("not as expected: not StandAlone", "n%d", s->node->id);
 	if (flag(s, "idle") && s->node->life && s->node->life->ios)
 		why = UNREST("not as expected: requests are pending", "%d on n%d", s->node->life->ios, s->node->id);
 	if (flag(s, "idle") && s->node->life && s->node->life->peeks)
@@ -709,7 +711,7 @@ static void do_grow(struct step *s)
 		return;
 	world.sectors[s->vol] += s->number[0] / 4 * 8;
 	for_each_member(n)
-		if (!n->diskless)
+		if (!n->diskless && n != s->node)
 			disk_grow(n, s->vol);
 }
 
@@ -1055,8 +1057,8 @@ static const struct verb verbs[] = {
 	  "create, connect, and skip the initial sync, or only begin it; invalidate: as with 8.4", do_start },
 	{ "wait", "#", "ms", do_wait },
 	{ "settle", "", "wait until all is in sync, or nothing happens for 5 s", do_settle },
-	{ "expect", "n# [primary] [quorum] [secondary] [connected] [alone] [idle] [busy] [failed] [served] [good] [synced] [uptodate] [stale] [full] [mirrored] [diskless] [partial] [once] [marked] [unmarked] [alg] [steady] [compatible] [ordered] [prompt] [serial] [unbroken]",
-	  "fail unless it is so after ms; idle: no request or peek is pending; busy: a request is; failed: one has; served: none has; good: never outdated or resynced; "
+	{ "expect", "n# [primary] [quorum] [secondary] [connected] [alone] [refused] [idle] [busy] [failed] [served] [good] [synced] [uptodate] [stale] [full] [mirrored] [diskless] [partial] [once] [marked] [unmarked] [alg] [steady] [compatible] [ordered] [prompt] [serial] [unbroken]",
+	  "fail unless it is so after ms; refused: StandAlone towards a peer; idle: no request or peek is pending; busy: a request is; failed: one has; served: none has; good: never outdated or resynced; "
 	  "synced: no disk is Inconsistent; uptodate: all are UpToDate; stale: volume 0 is not; diskless: volume 0 is; full: not partial; "
 	  "mirrored: takes volume 0 of all peers for UpToDate; partial: has received less than the size of volume 0; once: at most a quarter more than that; "
 	  "marked: has bits in volume 0; unmarked: has none; alg: verify-alg is unchanged; steady: no P_STATE has contradicted the role of its last COMMIT; "
@@ -1108,6 +1110,7 @@ static const struct verb verbs[] = {
 	{ "resume-io", "N [force]", "force: also if I/O is suspended for a fault", .command = do_resume },
 	{ "set", "Nww", "change an option", .command = do_set },
 	{ "grow", "v#", "all backing disks, by KiB", do_grow },
+	{ "grow-but", "nv#", "all but that of this node; the next grow, also by 0, makes up for it", do_grow },
 	{ "resize", "Nv [clean]", "", .command = do_resize },
 	{ "shrink", "Nv#", "resize to so many KiB; no write may have completed beyond that", .command = do_shrink },
 	{ "kill", "N", "all commands that run there", do_kill },
