@@ -751,6 +751,10 @@ static bool drbd_resync_may_start(struct drbd_peer_device *pd, bool target)
 	}
 	if (drbd_resync_start_obsolete(pd))
 		return false;
+	/* The source's P_STATE is late; our disk may be the last good one. */
+	if (grow && pd->disk_failing &&
+	    drbd_req_disk(pd->dev) == DRBD_D_UP_TO_DATE)
+		return false;
 	return !grow || drbd_resync_check_grow_source(pd);
 }
 
