@@ -491,6 +491,9 @@ static void finish_elsewhere_test(struct kunit *test)
 	f->ids.slots[7].flags = DRBD_MDF_NODE_EXISTS;
 	f->view[1].current_uuid = P(A);
 	f->view[1].bitmap[7] = D;
+	f->env.peer[2].uuids = NULL;
+	f->view[4].current_uuid = A;
+	f->env.peer[5].uuids = NULL;
 	drbd_uuid_detect_finished(&f->ids, &f->env, 1, 0, &moves);
 	KUNIT_EXPECT_EQ(test, moves.changed, 0x34ULL);
 	KUNIT_EXPECT_EQ(test, moves.clear, 0x34ULL);
@@ -513,6 +516,7 @@ static void finish_elsewhere_primary_test(struct kunit *test)
 	add_peer(f, 2, DRBD_D_UNKNOWN, DRBD_R_OFF);
 	f->ids.slots[2].uuid = B;
 	f->view[1].current_uuid = A;
+	f->view[2].current_uuid = A;
 	drbd_uuid_detect_finished(&f->ids, &f->env, 1, 0, &moves);
 	KUNIT_EXPECT_EQ(test, moves.changed, 4);
 	KUNIT_EXPECT_EQ(test, moves.clear, 0);
@@ -543,6 +547,19 @@ static void finish_elsewhere_primary_test(struct kunit *test)
 	drbd_uuid_detect_finished(&f->ids, &f->env, 1, 0, &moves);
 	KUNIT_EXPECT_EQ(test, moves.clear, 0);
 	add_peer(f, 2, DRBD_D_UNKNOWN, DRBD_R_OFF);
+
+	/* Node 2 says otherwise, and may be about to resync from us. */
+	f->view[2].current_uuid = B;
+	f->ids.slots[2].uuid = B;
+	drbd_uuid_detect_finished(&f->ids, &f->env, 1, 0, &moves);
+	KUNIT_EXPECT_EQ(test, moves.clear, 0);
+	KUNIT_EXPECT_EQ(test, moves.obsolete, 4);
+	f->view[2].current_uuid = A;
+	f->view[2].flags = DRBD_UUID_FLAG_INCONSISTENT;
+	f->ids.slots[2].uuid = B;
+	drbd_uuid_detect_finished(&f->ids, &f->env, 1, 0, &moves);
+	KUNIT_EXPECT_EQ(test, moves.clear, 0);
+	f->view[2].flags = 0;
 
 	/* The sender has lost the Primary. */
 	f->env.peer[1].disk = DRBD_D_OUTDATED;

@@ -864,6 +864,19 @@ static bool reported_in_sync(const struct drbd_peer_uuids *view, int from,
 }
 
 /*
+ * A third node may have no bitmap UUID for an Inconsistent disk that has missed
+ * its generation. So while the peer's own UUIDs (@view, or NULL) disagree, its
+ * bits must stay: a resync that needs them may be about to start.
+ */
+static bool peer_reports_lag(const struct drbd_uuids *ids,
+			     const struct drbd_peer_uuids *view)
+{
+	return view &&
+	       (view->flags & DRBD_UUID_FLAG_INCONSISTENT ||
+		!drbd_uuid_equal(view->current_uuid, ids->current_uuid));
+}
+
+/*
  * Node @n has the generation of @from. Even if that is the local one, its bits
  * must stay if they may stand for differences within the generation: a
  * Primary's writes since it lost the node, the last writes of a crashed
@@ -889,8 +902,12 @@ static void uuid_node_resynced(struct drbd_uuids *ids,
 		    env->peer[from].disk != DRBD_D_OUTDATED &&
 		    env->peer[from].disk != DRBD_D_CONSISTENT &&
 		    !env->peer[from].uuids->dirty_bits &&
-		    !(env->owed & drbd_node_mask(n)))
-			moves->clear |= drbd_node_mask(n);
+		    !(env->owed & drbd_node_mask(n))) {
+			if (peer_reports_lag(ids, env->peer[n].uuids))
+				moves->obsolete |= drbd_node_mask(n);
+			else
+				moves->clear |= drbd_node_mask(n);
+		}
 		/* A third node has resynced the sender; its P_STATE follows. */
 		if (n == from && env->role != DRBD_ROLE_PRIMARY &&
 		    env->disk == DRBD_D_UP_TO_DATE &&
