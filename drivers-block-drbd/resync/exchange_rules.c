@@ -638,7 +638,8 @@ bool drbd_uuid_inherits_writes(const struct drbd_uuids *ids,
  * source still has its own bits for such writes, and ours can go. As a
  * precaution, those for a connected disk that is at least Consistent stay too,
  * but only from protocol 120 on: before that, no two-phase commit orders the
- * resyncs of blocks that turn out to differ.
+ * resyncs of blocks that turn out to differ. Those for an absent disk are in
+ * the mask, but the caller leaves it to a recheck to clear them.
  *
  * If the Primary has no good disk, two peers that cannot reach each other
  * may still differ in the last writes of a former Primary. A source has no bits

@@ -234,6 +234,27 @@ static u64 drbd_slots_partial_since(struct drbd_device *dev, u64 start)
 	return partial;
 }
 
+/*
+ * An absent disk can differ from our source in the last writes of a lost
+ * Primary, and the source's bits for those may be gone before the two meet. So
+ * ours are no reason for a resync, but only a recheck may clear them.
+ */
+static void drbd_mark_leftovers(struct drbd_device *dev, u64 nodes)
+{
+	unsigned long absent =
+		nodes & drbd_absent_disks(dev, DRBD_D_INCONSISTENT);
+	int node, slot;
+
+	scoped_guard(spinlock, &dev->bm_lock) {
+		for_each_set_bit(node, &absent, DRBD_NODES) {
+			slot = dev->uuids.slots[node].bitmap_index;
+			if (drbd_bm_weight(&dev->bm, slot))
+				dev->bm.doubtful |= drbd_bm_slot_mask(slot);
+		}
+	}
+	drbd_bm_mark_obsolete(dev, nodes);
+}
+
 static void drbd_resync_adopt_uuids(struct drbd_peer_device *pd,
 				    const struct drbd_resync_result *result,
 				    struct drbd_resync_findings *found)
@@ -279,8 +300,7 @@ static void drbd_resync_adopt_uuids(struct drbd_peer_device *pd,
 	found->split = drbd_uuid_split_sources(&dev->uuids, &env);
 	if (result->disk == DRBD_D_UP_TO_DATE &&
 	    !(result->flags & DRBD_FINISH_INHERIT))
-		drbd_bm_mark_obsolete(dev,
-				      drbd_uuid_obsolete(&dev->uuids, &env));
+		drbd_mark_leftovers(dev, drbd_uuid_obsolete(&dev->uuids, &env));
 }
 
 /* May this source have writes that others of its generation lack? */

@@ -919,8 +919,10 @@ static void drbd_recheck_apply_result(struct drbd_rs *rs, bool equal)
 	pd->resync.recheck.differs |= !equal;
 	pd->resync.recheck.unsettled |= !equal;
 	/* Have the next handshake resync the peer, despite equal UUIDs. */
-	if (!equal)
+	if (!equal) {
 		dev->synced |= drbd_node_mask(node);
+		dev->bm.obsolete &= ~drbd_recheck_slot_mask(pd);
+	}
 	if (equal &&
 	    drbd_bm_clear(&dev->bm, dev->uuids.slots[node].bitmap_index,
 			  drbd_bm_range_inner(&dev->bm.layout, rs->iv.first,
