@@ -282,8 +282,10 @@ static void request_advance(struct sim_event *event)
 				rq->applied = true;
 				rq->loses_cache = world.lossy;
 				r->losing_cache += rq->loses_cache;
-				if (world.lossy)
+				if (world.lossy) {
+					judge_cache_lost(life->node, rq->port->vol);
 					store_drop_cache(rq->port->store);
+				}
 			} else {
 				store_flush(rq->port->store);
 			}

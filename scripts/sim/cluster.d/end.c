@@ -137,6 +137,18 @@ static bool resync_awaits_demotion(void)
 	return primary && failed && world.res_opts.quorum && needed >= disks && marked_sectors();
 }
 
+/* "Equal replicas": before protocol 120, a difference in marked blocks is only logged while there is a Primary. */
+static bool difference_is_only_logged(void)
+{
+	bool primary = false, failed = false;
+
+	for_each_member(n)
+		primary |= n->view.primary;
+	for_each_io(w)
+		failed |= !w->acked && w->kind != IO_READ;
+	return primary && failed && world.max_protocol > DRBD_PROTO_84_MAX && world.max_protocol < 120;
+}
+
 /* The operator's part. A Primary that has been overtaken cannot reconnect, and may need force. */
 static void operate(bool keep_primary, bool force)
 {
@@ -351,6 +363,8 @@ static bool come_to_rest(bool keep_primary, const char *when)
 		return true;
 	/* Wrong data is the worse fault. */
 	for (struct repair repair = {}; (!why || !why_not_in_sync()) && !judge_at_rest(why ? NULL : &repair);) {
+		if (keep_primary && difference_is_only_logged())
+			return true;
 		sim_sleep(2 * SEC);
 		why = wait_for(why_not_at_rest, 60 * SEC);
 	}

@@ -693,6 +693,15 @@ void judge_power_off(struct node *n)
 	find_excuses(true);
 }
 
+/* A failed flush is about to drop the cache of @n. Its own writes need not outlast that once it has been demoted. */
+void judge_cache_lost(struct node *n, int vol)
+{
+	for_each_io(w)
+		if (w->vol == vol && w->life == n->life && must_survive(w) && !w->flushed && writer_gone(w) &&
+		    first_missing(n, w, true) != NONE)
+			w->dropped |= ID(n);
+}
+
 static bool is_spare(const struct node *n, int vol)
 {
 	for_each_member(m) {

@@ -390,6 +390,7 @@ void judge_submit(struct io *io);
 void judge_complete(struct io *io, bool ok, const u8 *data);
 void judge_disk_write(struct node *n, int vol, u32 stamp);
 void judge_power_off(struct node *n);
+void judge_cache_lost(struct node *n, int vol);
 void judge_hit(struct node *n, int vol, const char *how);
 bool judge_give_up(struct node *n, int vol, const char *how);
 void judge_replace(struct node *n);
