@@ -1223,7 +1223,8 @@ void drbd_req_confirm_generation(struct drbd_device *dev)
 	rcu_read_unlock();
 	drbd_volume_uuid_env(dev, &env);
 	quorum = res->opts.on_no_quorum == DRBD_NO_DATA_IO_ERROR ||
-		 sd->old.quorum;
+		 (sd->old.quorum && (drbd_uuid_data_accessible(&env) ||
+				     !res->st.s.old.susp_nod));
 	if (drbd_diskless_confirm(&dev->exposed, &env, peers, quorum) ||
 	    drbd_diskless_release_held(&dev->exposed,
 				       drbd_writes_all_durable(dev), quorum))

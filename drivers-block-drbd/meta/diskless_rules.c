@@ -268,7 +268,8 @@ void drbd_diskless_barrier_ack(struct drbd_exposed_uuid *exposed, int peer,
  * Check after each barrier ack and state change; returns true if the generation
  * was confirmed just now, so that held writes may complete. @protocol_c is the
  * mask of peers whose acks imply durability. @real_quorum is the computed
- * quorum, or true if I/O is not suspended on quorum loss.
+ * quorum, or true if I/O is not suspended on quorum loss. Waiting for a disk
+ * counts as having no quorum: the one that returns may only have a predecessor.
  */
 bool drbd_diskless_confirm(struct drbd_exposed_uuid *exposed,
 			   const struct drbd_uuid_env *env, u64 protocol_c,
