@@ -482,6 +482,13 @@ static void handshake_unused_wait_test(struct kunit *test)
 	drbd_uuid_handshake(h, &r);
 	KUNIT_EXPECT_EQ(test, r.outcome, RETRY);
 	KUNIT_EXPECT_EQ(test, r.notices, DRBD_HS_MAYBE_UNUSED);
+
+	((struct drbd_peer_uuids *)h->c.view)->flags |= DRBD_UUID_FLAG_SYNC_TARGET;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.outcome, RETRY);
+	h->defer_resync = false;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.repl, WFS);
 }
 
 /* A disk that cannot tell whether its generation is unused waits for one that can. */

@@ -761,8 +761,8 @@ static bool revert_allowed(const struct drbd_handshake *h, bool guarded)
 		return false;
 	if (!c->connecting && !h->attach)
 		return false;
-	if ((c->flags | c->view->flags) &
-	    (DRBD_UUID_FLAG_DISCARD_MY_DATA | DRBD_UUID_FLAG_SYNC_TARGET))
+	if ((c->flags | c->view->flags) & DRBD_UUID_FLAG_DISCARD_MY_DATA ||
+	    c->flags & DRBD_UUID_FLAG_SYNC_TARGET)
 		return false;
 	return !drbd_uuid_equal(c->self, c->view->current_uuid);
 }
@@ -956,6 +956,7 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 	u64 confirmed = drbd_uuid_last_confirmed(&c->ids->slots[c->peer]);
 	bool split = is_split_brain(r->d.strategy);
 	bool source = drbd_strategy_is_source(r->d.strategy);
+	bool defer = source && h->defer_resync && !h->attach;
 	bool superseded = peer_data_in_use(h) || may_have_failed_over(h);
 	/* Our good disk would lose its data to the generation of the peer. */
 	bool took_over = drbd_strategy_is_target(r->d.strategy) &&
@@ -987,6 +988,14 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 	}
 	if (!revert_allowed(h, guarded))
 		return;
+	/* A sync target proves nothing, but would get our UUID all the same. */
+	if (c->view->flags & DRBD_UUID_FLAG_SYNC_TARGET) {
+		if (defer) {
+			r->notices |= DRBD_HS_MAYBE_UNUSED;
+			r->d.strategy = DRBD_RETRY_CONNECT;
+		}
+		return;
+	}
 	if (attach_needs_reconnect(h, r->d.strategy)) {
 		r->reconnect = true;
 		r->d.strategy = DRBD_RETRY_CONNECT;
@@ -1003,8 +1012,7 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 		else
 			return;
 	} else if ((wait && (split || (took_over && !peer_quorate))) ||
-		   (split && (suspect || deserted)) ||
-		   (source && h->defer_resync && !h->attach)) {
+		   (split && (suspect || deserted)) || defer) {
 		r->notices |= DRBD_HS_MAYBE_UNUSED;
 		/* Without its disk, this node may never meet the third one. */
 		r->reconnect = split && contested && attach_may_reconnect(h) &&
