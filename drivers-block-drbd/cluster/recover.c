@@ -573,6 +573,37 @@ drbd_resync_request_pick_source(struct drbd_device *dev, bool *remind)
 }
 
 /*
+ * The last UUID of a lost second Primary may have reached only this one, whose
+ * resync then waits for a source with that UUID. The next request would end the
+ * wait with a new generation. That needs no request once all disks are back in
+ * one generation, as none has data that it could diverge from.
+ */
+static bool drbd_resync_awaits_new_uuid(struct drbd_device *dev)
+{
+	const struct drbd_state_vector *s = &dev->res->st.s;
+	int d = drbd_states_dev(&dev->res->st, dev->volume);
+	const struct drbd_state_pd *sp;
+	bool waits = false;
+	u64 uuid = 0;
+
+	if (d < 0 || s->old.role != DRBD_ROLE_PRIMARY ||
+	    !dev->res->cluster.had_two_primaries ||
+	    drbd_state_peer_is_primary(s) ||
+	    !drbd_state_must_rotate_uuid(s, d) ||
+	    drbd_absent_disks(dev, DRBD_D_CONSISTENT))
+		return false;
+	drbd_state_for_each_pd(s, d, sp) {
+		if (!sp->bitmap)
+			continue;
+		if (uuid && !drbd_uuid_equal(sp->current_uuid, uuid))
+			return false;
+		uuid = sp->current_uuid;
+		waits |= sp->old.repl == DRBD_R_PAUSED_SYNC_T && sp->lags;
+	}
+	return waits;
+}
+
+/*
  * Schedule a resync request if needed, after a state or UUID change. With
  * on-io-error pass_on, resyncs fail for as long as the disk does, so the delay
  * doubles after every fourth request, up to about an hour.
@@ -606,7 +637,7 @@ void drbd_resync_request_schedule(struct drbd_device *dev)
 	if (st->s.dev[d].old.disk >= DRBD_D_INCONSISTENT &&
 	    !delayed_work_pending(&dev->ask_work) &&
 	    (drbd_resync_request_pick_source(dev, &remind) ||
-	     drbd_recovery_due(dev)))
+	     drbd_recovery_due(dev) || drbd_resync_awaits_new_uuid(dev)))
 		queue_delayed_work(drbd_wait_wq, &dev->ask_work,
 				   msecs_to_jiffies(ms));
 }
@@ -687,7 +718,12 @@ void drbd_resync_request_work(struct work_struct *work)
 					       struct drbd_device, ask_work);
 	struct drbd_peer_device *pd = NULL;
 	bool remind;
+	bool rotate;
 
+	scoped_guard(spinlock_irq, &dev->res->st.lock)
+		rotate = drbd_resync_awaits_new_uuid(dev);
+	if (rotate)
+		drbd_volume_new_uuid(dev, false);
 	drbd_resync_differing_peers(dev);
 	if (!drbd_uuids_frozen(dev))
 		pd = drbd_resync_request_get_source(dev, &remind);
