@@ -51,28 +51,40 @@ static void drbd_note_unused_next(struct drbd_device *dev, int node)
 		dev->unused_next = pd->uuids.current_uuid;
 }
 
+/* Has this Primary started only unused generations since its disk was good? */
+static bool drbd_own_uuid_is_unused(struct drbd_device *dev)
+{
+	return drbd_diskless_unused_since(&dev->uuids, &dev->exposed,
+					  dev->last_good);
+}
+
 /*
  * Does the peer show that newer data exists, or may have existed? It does if we
  * are its sync target, if its metadata was recreated since our disk was good,
  * or if its UUID is newer. A disk of our last good generation that is not
- * UpToDate does not, even as our sync source.
+ * UpToDate does not, even as our sync source. Nor does an unused UUID of ours
+ * that the peer is only expected to adopt.
  */
 static bool drbd_peer_may_be_newer(struct drbd_device *dev, int node,
 				   const struct drbd_pd_vals *sp)
 {
 	struct drbd_peer_device *pd = drbd_device_peer(dev, node);
+	u64 uuid;
 
 	if (sp->repl == DRBD_R_OFF || sp->disk < DRBD_D_INCONSISTENT)
 		return false;
 	if (!pd || !pd->uuids_valid)
 		return true;
-	if (sp->disk < DRBD_D_UP_TO_DATE &&
-	    drbd_uuid_is_last_good(dev, pd->uuids.current_uuid))
+	uuid = pd->uuids.current_uuid;
+	if (pd->uuids.advanced_from && drbd_own_uuid_is_unused(dev) &&
+	    drbd_uuid_equal(uuid, dev->exposed.unused))
+		uuid = pd->uuids.advanced_from;
+	if (sp->disk < DRBD_D_UP_TO_DATE && drbd_uuid_is_last_good(dev, uuid))
 		return false;
 	return drbd_repl_disk_limits(sp->repl)->disk_max < DRBD_D_UP_TO_DATE ||
-	       (drbd_uuid_unset(pd->uuids.current_uuid) &&
+	       (drbd_uuid_unset(uuid) &&
 		!(dev->blank & drbd_node_mask(node))) ||
-	       drbd_uuid_is_behind(&dev->uuids, pd->uuids.current_uuid);
+	       drbd_uuid_is_behind(&dev->uuids, uuid);
 }
 
 static bool drbd_peer_is_blank(struct drbd_device *dev, int node,
@@ -96,6 +108,11 @@ static void drbd_update_rivals(struct drbd_device *dev, unsigned int d)
 	if (good) {
 		dev->rivals = drbd_node_mask(st->s.node_id);
 		dev->unused_next = 0;
+	} else if (drbd_uuid_equal(dev->exposed.created, dev->uuids.exposed) &&
+		   drbd_uuid_is_behind(&dev->uuids, dev->uuids.exposed) &&
+		   !drbd_own_uuid_is_unused(dev)) {
+		/* The ack of a write can overtake the UUIDs of its disk. */
+		dev->rivals = 0;
 	}
 	for (node = 0; dev->rivals && node < DRBD_NODES; node++) {
 		const struct drbd_state_pd *sp =
