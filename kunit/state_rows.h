@@ -130,6 +130,7 @@ static const struct rows_field rows_fields[] = {
 	ROWS_CONF("peer_replicate_next", 'P', 'B', drbd_state_pd, peer_replicate_next),
 	ROWS_CONF("predecessor", 'P', 'B', drbd_state_pd, predecessor_armed),
 	ROWS_CONF("newer_peers", 'P', 'Q', drbd_state_pd, newer_peers),
+	ROWS_CONF("distrusted", 'P', 'B', drbd_state_pd, distrusted),
 	ROWS_CONF("has_exposed", 'P', 'B', drbd_state_pd, has_exposed),
 	ROWS_CONF("lags", 'P', 'B', drbd_state_pd, lags),
 	ROWS_CONF("acked_exposed", 'P', 'B', drbd_state_pd, acked_exposed),

@@ -307,6 +307,12 @@ static const struct rule_row rule_rows[] = {
 	  "c0.peer=Pri p0.pdsk=Inconsistent p0.peer_uuid=0x2000", "p0.pdsk=UpToDate", 0, "" },
 	{ "diskless, other data: a Secondary ends a resync", 2, "role=Pri disk=Diskless\n"
 	  "p0.pdsk=Inconsistent p0.peer_uuid=0x2000", "p0.pdsk=UpToDate", 0, "p0.pdsk=Consistent" },
+	{ "other data: the own disk has caught up", 2,
+	  "disk=Consistent p0.pdsk=Consistent p0.+distrusted p1.pdsk=Consistent",
+	  "p1.pdsk=UpToDate", 0, "disk=UpToDate p0.pdsk=UpToDate" },
+	{ "other data: the peer still differs", 2,
+	  "disk=Consistent p0.pdsk=Consistent p0.+distrusted p0.peer_uuid=0x2000",
+	  "disk=UpToDate", 0, "" },
 	{ "diskless, other data: predecessor UUID", 1,
 	  "OFF0 role=Pri disk=Diskless p0.peer_uuid=0x2000 p0.+predecessor",
 	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=UpToDate", DRBD_CHG_HARD, "" },

@@ -145,6 +145,10 @@ static void drbd_state_refresh_peer(struct drbd_states *st,
 		return;
 	sp->finished &= sp->old.repl > DRBD_R_ESTABLISHED &&
 			pd->state.disk == DRBD_D_UP_TO_DATE;
+	sp->distrusted = sp->old.repl == DRBD_R_ESTABLISHED &&
+			 sp->old.disk == DRBD_D_CONSISTENT &&
+			 pd->state.conn >= DRBD_R_ESTABLISHED &&
+			 pd->state.disk == DRBD_D_UP_TO_DATE;
 	sp->bitmap = pd->conf.bitmap;
 	sp->uuids_received = pd->uuids_valid;
 	sp->current_uuid = pd->uuids_valid ? pd->uuids.current_uuid : 0;

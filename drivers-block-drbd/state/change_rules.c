@@ -862,6 +862,23 @@ static void distrust_older_peer(const struct rule_ctx *at)
 		at->pd->new.disk = DRBD_D_CONSISTENT;
 }
 
+/*
+ * Undo distrust_peer() if our own disk has got the UUID of that peer, but only
+ * becomes UpToDate now. The state of the peer has not changed, so it reports
+ * nothing.
+ */
+static void trust_peer_again(const struct rule_ctx *at)
+{
+	struct drbd_state_pd *pd = at->pd;
+
+	if (at->dev->old.disk == DRBD_D_CONSISTENT &&
+	    at->dev->new.disk == DRBD_D_UP_TO_DATE && pd->distrusted &&
+	    pd->new.disk == DRBD_D_CONSISTENT &&
+	    pd->new.repl == DRBD_R_ESTABLISHED &&
+	    drbd_uuid_equal(pd->current_uuid, at->dev->current_uuid))
+		pd->new.disk = DRBD_D_UP_TO_DATE;
+}
+
 /* On becoming Inconsistent or a target, note if the peer still sends data. */
 static void set_peer_replication(const struct rule_ctx *at)
 {
@@ -968,6 +985,7 @@ void drbd_state_sanitize(struct drbd_state_vector *s, unsigned int flags)
 		outdate_instead_of_consistent, keep_disk_fenced,
 		consume_got_stable,
 		follow_diskless_primary, distrust_peer, distrust_older_peer,
+		trust_peer_again,
 		set_peer_replication, set_replication,
 	};
 	unsigned int i;

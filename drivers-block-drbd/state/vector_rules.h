@@ -249,6 +249,7 @@ struct drbd_state_pd {
 	bool replicate_next;
 	/* @new.peer_replication once this node becomes Inconsistent */
 	bool peer_replicate_next;
+	bool distrusted; /* taken for Consistent, but has reported UpToDate */
 	bool raised;		/* see drbd_rival_report_pending() */
 	bool finishing;		/* this sync target sent P_ENABLE_REPLICATION */
 	/* this sync target has reported UpToDate, but we have yet to finish */
