@@ -77,6 +77,7 @@ static const struct rows_field rows_fields[] = {
 	ROWS_CONF("apv", 'C', 'W', drbd_state_conn, protocol),
 	ROWS_CONF("features", 'C', 'W', drbd_state_conn, features),
 	ROWS_CONF("fencing", 'C', 'W', drbd_state_conn, fencing),
+	ROWS_CONF("owes_writes", 'C', 'B', drbd_state_conn, owes_writes),
 	ROWS_CONF("two-primaries", 'C', 'B', drbd_state_conn, two_primaries),
 	ROWS_CONF("verify-alg", 'C', 'B', drbd_state_conn, verify_alg),
 	ROWS_VAL("remote-read", 'C', 'B', drbd_conn_vals, allow_remote_read),

@@ -369,6 +369,8 @@ static const struct refusal refusals[] = {
 	  DRBD_SS_PRIMARY_READER },
 	{ "detach in handshake", 2, 1, "OFF1 p1.+handshake_running", "disk=Detaching", 0,
 	  DRBD_SS_IN_TRANSIENT_STATE },
+	{ "detach with writes of a lost Primary", 1, 1, "OFF0 c0.+owes_writes", "disk=Detaching", 0,
+	  DRBD_SS_IN_TRANSIENT_STATE },
 	{ "end of an attach in handshake", 2, 1, "OFF1 p1.+handshake_running disk=Attaching",
 	  "disk=Negotiating", 0, DRBD_SS_IN_TRANSIENT_STATE },
 	{ "handshake, already detaching", 2, 1, "OFF1 p1.+handshake_running disk=Detaching",

@@ -200,6 +200,9 @@ static void drbd_state_refresh_inputs(struct drbd_states *st)
 		sc->verify_alg = conn->conf.verify_alg[0];
 		sc->old.allow_remote_read = conn->conf.allow_remote_read;
 		sc->unmet = !conn->connects;
+		sc->owes_writes = conn->conf.wire_protocol == DRBD_PROTOCOL_B &&
+				  !list_empty(&conn->in.held) &&
+				  drbd_state_conn_closing(s, sc->node_id);
 		sc->voted = drbd_twopc_connects(tp, sc->node_id) &&
 			    tp->state == DRBD_TWOPC_REPLIED &&
 			    tp->answer == DRBD_TWOPC_YES;

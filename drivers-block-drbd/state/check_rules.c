@@ -132,6 +132,18 @@ static enum drbd_rv check_disk_in_handshake(const struct check_ctx *at)
 	return DRBD_SS_SUCCESS;
 }
 
+/*
+ * A detach fails the writes that wait for an earlier epoch. A lost Primary may
+ * have completed them, and cannot record that this disk lacks them.
+ */
+static enum drbd_rv check_owed_writes(const struct check_ctx *at)
+{
+	if (at->conn->owes_writes && at->dev->old.disk > DRBD_D_INCONSISTENT &&
+	    at->dev->new.disk == DRBD_D_DETACHING)
+		return DRBD_SS_IN_TRANSIENT_STATE;
+	return DRBD_SS_SUCCESS;
+}
+
 static enum drbd_rv check_demote_writers(const struct check_ctx *at)
 {
 	if (at->s->old.role == DRBD_ROLE_PRIMARY &&
@@ -427,7 +439,7 @@ static enum drbd_rv check_device(struct check_ctx *at)
 	static const check_fn pd_checks[] = {
 		check_peer_fenced, check_connected_outdate, check_verify,
 		check_repl_transition, check_full_sync_source,
-		check_peer_bitmap,
+		check_peer_bitmap, check_owed_writes,
 	};
 	enum drbd_rv rv;
 	unsigned int c, i;
