@@ -527,6 +527,11 @@ static void diskless_lags_test(struct kunit *test)
 	held.epoch = 1;
 	KUNIT_EXPECT_TRUE(test, drbd_diskless_release_held(&held, true, true));
 	KUNIT_EXPECT_TRUE(test, drbd_diskless_peer_behind(&f->ids, view, &held, false));
+	view->current_uuid = B;
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_peer_behind(&f->ids, view, &held, false));
+	/* A write of C completes without an ack. */
+	drbd_exposed_release(&held, C);
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_peer_behind(&f->ids, view, &held, false));
 	/* It is ahead. */
 	view->history[0] = C;
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_peer_behind(&f->ids, view, &confirmed, false));

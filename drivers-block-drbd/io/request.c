@@ -213,10 +213,7 @@ enum drbd_disk drbd_req_disk(struct drbd_device *dev)
 	return drbd_io_state(dev)->disk;
 }
 
-/*
- * Does a write of @epoch have to wait with its completion until the diskless
- * Primary's new data generation is confirmed?
- */
+/* Must a write of @epoch wait until the exposed generation is confirmed? */
 bool drbd_req_awaits_uuid_ack(struct drbd_device *dev, u32 epoch)
 {
 	bool io_error = dev->res->opts.on_no_quorum == DRBD_NO_DATA_IO_ERROR;
@@ -451,6 +448,9 @@ static void drbd_req_use_generation(struct drbd_req *req)
 		req->dev->uuids.last_exposed = 0;
 	if (exposed->unconfirmed && acked)
 		drbd_exposed_use_earlier(exposed, req->uuid);
+	/* Protocol A does not wait for the confirmation, and cannot resend. */
+	if (!acked && drbd_req_awaits_uuid_ack(req->dev, req->epoch))
+		drbd_exposed_release(exposed, req->dev->uuids.exposed);
 	if (!(req->r.state & DRBD_REQ_LOCAL_OK) && !acked)
 		exposed->unacked = true;
 	else if (!exposed->unconfirmed ||

@@ -292,6 +292,13 @@ bool drbd_diskless_confirm(struct drbd_exposed_uuid *exposed,
 	return true;
 }
 
+/* Writes of the unconfirmed @uuid complete, so older disks are behind. */
+void drbd_exposed_release(struct drbd_exposed_uuid *exposed, u64 uuid)
+{
+	exposed->released = uuid;
+	memset(exposed->predecessors, 0, sizeof(exposed->predecessors));
+}
+
 /*
  * May held writes of earlier generations complete? Check if
  * drbd_diskless_confirm() returns false. @durable: no write since epoch
@@ -308,8 +315,7 @@ bool drbd_diskless_release_held(struct drbd_exposed_uuid *exposed, bool durable,
 	    !durable || !real_quorum)
 		return false;
 	exposed->held = exposed->epoch;
-	exposed->released = exposed->predecessors[0];
-	memset(exposed->predecessors, 0, sizeof(exposed->predecessors));
+	drbd_exposed_release(exposed, exposed->predecessors[0]);
 	return true;
 }
 

@@ -242,6 +242,7 @@ bool drbd_diskless_check_sent(struct drbd_exposed_uuid *exposed, int peer,
 			      bool relabel, u64 uuid);
 void drbd_uuid_announced(struct drbd_uuids *ids,
 			 const struct drbd_uuid_env *env, int from, u64 uuid);
+void drbd_exposed_release(struct drbd_exposed_uuid *exposed, u64 uuid);
 void drbd_exposed_use_earlier(struct drbd_exposed_uuid *exposed, u64 uuid);
 bool drbd_diskless_unused_since(const struct drbd_uuids *ids,
 				const struct drbd_exposed_uuid *exposed,

@@ -114,7 +114,7 @@ struct drbd_bitmap {
 struct drbd_exposed_uuid {
 	/* previous generations, newest first, to the last confirmed one */
 	u64 predecessors[DRBD_MAX_PREDECESSORS];
-	u64 released;	/* the newest of them when held writes were released */
+	u64 released;	/* see drbd_exposed_release() */
 	u32 epoch;	/* first epoch of this generation */
 	u32 held;	/* first epoch of the oldest unconfirmed generation */
 	bool unconfirmed;	/* see drbd_diskless_confirm() */
