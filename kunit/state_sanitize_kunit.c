@@ -310,6 +310,8 @@ static const struct rule_row rule_rows[] = {
 	{ "other data: the own disk has caught up", 2,
 	  "disk=Consistent p0.pdsk=Consistent p0.+distrusted p1.pdsk=Consistent",
 	  "p1.pdsk=UpToDate", 0, "disk=UpToDate p0.pdsk=UpToDate" },
+	{ "other data: the peer is Consistent by itself", 2,
+	  "disk=Consistent p0.pdsk=Consistent", "disk=UpToDate", 0, "" },
 	{ "other data: the peer still differs", 2,
 	  "disk=Consistent p0.pdsk=Consistent p0.+distrusted p0.peer_uuid=0x2000",
 	  "disk=UpToDate", 0, "" },
