@@ -905,20 +905,18 @@ static bool drbd_told_discard(const struct drbd_peer_device *pd)
 static void drbd_detect_finished_resyncs(struct drbd_peer_device *pd)
 {
 	struct drbd_device *dev = pd->dev;
-	struct drbd_states *st = &dev->res->st;
 	struct drbd_bitmap_moves *moves __free(kfree) =
 		kzalloc_obj(*moves, GFP_NOIO | __GFP_NOFAIL);
 	struct drbd_peer_device *other;
-	int from = pd->conn->node_id;
+	int from = pd->conn->node_id, i;
 	struct drbd_uuid_env env;
 	u64 resynced = 0;
-	int i;
 
-	spin_lock_irq(&st->lock);
+	spin_lock_irq(&dev->res->st.lock);
 	drbd_volume_uuid_env(dev, &env);
 	/* The connect was aborted meanwhile, or the volume deleted. */
 	if (!env.peer[from].uuids) {
-		spin_unlock_irq(&st->lock);
+		spin_unlock_irq(&dev->res->st.lock);
 		return;
 	}
 	if (env.peer[from].repl == DRBD_R_OFF) {
@@ -936,8 +934,10 @@ static void drbd_detect_finished_resyncs(struct drbd_peer_device *pd)
 		drbd_uuid_detect_finished(&dev->uuids, &env, from,
 					  drbd_bm_partial_nodes(dev), moves);
 	/* Nodes in sync with the sender lack what we have marked for it too. */
-	if (drbd_oos_from_writes(dev, from))
+	if (drbd_oos_from_writes(dev, from)) {
 		moves->clear = 0;
+		moves->obsolete &= drbd_node_mask(from);
+	}
 	dev->md_dirty |= moves->changed || moves->clear;
 	drbd_bm_mark_obsolete(dev, moves->obsolete | moves->clear);
 	/*
@@ -958,7 +958,7 @@ static void drbd_detect_finished_resyncs(struct drbd_peer_device *pd)
 		    env.role != DRBD_ROLE_PRIMARY)
 			resynced |= drbd_node_mask(i);
 	}
-	spin_unlock_irq(&st->lock);
+	spin_unlock_irq(&dev->res->st.lock);
 	if (resynced)
 		drbd_forget_outdated_peers(dev, resynced);
 	drbd_volume_move_bitmaps(dev, moves);
