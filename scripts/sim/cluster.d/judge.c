@@ -697,7 +697,7 @@ void judge_power_off(struct node *n)
 void judge_cache_lost(struct node *n, int vol)
 {
 	for_each_io(w)
-		if (w->vol == vol && w->life == n->life && must_survive(w) && !w->flushed && writer_gone(w) &&
+		if (w->vol == vol && w->life == n->life && must_survive(w) && !w->flushed && writer_gone(w) && has(n, w) &&
 		    first_missing(n, w, true) != NONE)
 			w->dropped |= ID(n);
 }
