@@ -344,7 +344,7 @@ static bool drbd_exposed_revert_any(struct drbd_peer_device *pd,
  * So revert the exposed UUID, unless the caller has changed it (@exposed), and
  * accept the reported disk states. A Secondary that has nothing to revert still
  * accepts those of the peers whose current UUID is its exposed one. Returns the
- * mask of the peers that a Primary must send UUIDs to.
+ * mask of the peers that may be waiting for a source with the abandoned UUID.
  */
 static noinline_for_stack u64
 drbd_trust_peers_again(struct drbd_peer_device *pd, bool exposed)
@@ -371,7 +371,6 @@ drbd_trust_peers_again(struct drbd_peer_device *pd, bool exposed)
 			continue;
 		if (drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.exposed))
 			same |= drbd_node_mask(n);
-		/* It would wait for a source with the abandoned UUID. */
 		else if (pd->conf.bitmap && pd->state.disk < DRBD_D_UP_TO_DATE &&
 			 pd->state.role == DRBD_ROLE_SECONDARY)
 			stale |= drbd_node_mask(n);
@@ -392,7 +391,9 @@ drbd_trust_peers_again(struct drbd_peer_device *pd, bool exposed)
 			drbd_states_pd(st, n, dev->volume)->new.disk =
 				DRBD_D_UP_TO_DATE;
 	}
-	return env.role == DRBD_ROLE_PRIMARY ? same | stale : 0;
+	if (!exposed || drbd_io_state(dev)->accessible)
+		return 0;
+	return env.role == DRBD_ROLE_PRIMARY ? same | stale : same;
 }
 
 /* Let waiting disks progress. @exposed: the caller has changed that UUID. */
@@ -416,15 +417,14 @@ void drbd_uuids_reevaluate_state(struct drbd_peer_device *pd, bool exposed)
 /* Are both disks newly created, or is it clear that they have the same data? */
 static bool drbd_nothing_to_compare(struct drbd_peer_device *pd)
 {
-	struct drbd_device *dev = pd->dev;
-	u64 own = dev->uuids.current_uuid;
+	u64 own = pd->dev->uuids.current_uuid;
 
 	if (drbd_uuid_unset(own) && drbd_uuid_unset(pd->uuids.current_uuid))
 		return true;
-	return pd->uuids_valid && pd->state.disk == drbd_req_disk(dev) &&
+	return pd->uuids_valid && pd->state.disk == drbd_req_disk(pd->dev) &&
 	       drbd_uuid_equal(pd->uuids.current_uuid, own) &&
 	       !pd->uuids.dirty_bits &&
-	       !drbd_volume_out_of_sync(dev, pd->conn->node_id);
+	       !drbd_volume_out_of_sync(pd->dev, pd->conn->node_id);
 }
 
 /*
