@@ -135,7 +135,7 @@ static int drbd_rx_write(struct drbd_connection *conn,
 	int rv = 0;
 
 	if (READ_ONCE(pd->resync.starting))
-		rv = drbd_resync_early_write(pd);
+		rv = drbd_resync_early_write(pd, p->body.data.dp_flags);
 	/* The receiver for another Primary may still be storing this. */
 	if (!rv && (READ_ONCE(pd->dev->uuids.unreachable) ||
 		    READ_ONCE(pd->dev->md_unreachable))) {

@@ -581,7 +581,8 @@ static void drbd_resync_effect_atomic(struct drbd_peer_device *pd,
 		r->exchanged = drbd_pd_repl(pd) == DRBD_R_WF_BITMAP_S;
 		r->overtaken = true;
 		r->helper_done = false;
-		r->starting = false;
+		r->starting = !drbd_conn_is_84(pd->conn) &&
+			drbd_pd_state(pd)->new.repl == DRBD_R_STARTING_SYNC_T;
 		r->start_direct = false;
 		r->todo &= ~(DRBD_RESYNC_REPLY_BITMAP | DRBD_RESYNC_START);
 		break;

@@ -82,7 +82,7 @@ void drbd_resync_set_all_bits(struct drbd_peer_device *pd, bool target);
 void drbd_resync_stop_being_source(struct drbd_peer_device *pd);
 void drbd_resync_helper_work(struct work_struct *work);
 void drbd_resync_begin(struct drbd_peer_device *pd);
-int drbd_resync_early_write(struct drbd_peer_device *pd);
+int drbd_resync_early_write(struct drbd_peer_device *pd, u32 dp_flags);
 void drbd_resync_start_target(struct drbd_peer_device *pd);
 bool drbd_resync_uuid_is_late(struct drbd_peer_device *pd);
 bool drbd_resync_check_grow_source(struct drbd_peer_device *pd);

@@ -1110,7 +1110,8 @@ static bool drbd_target_has_old_data(struct drbd_peer_device *pd)
 	enum drbd_repl repl = drbd_pd_repl(pd);
 
 	return pd->resync.starting &&
-	       (repl == DRBD_R_WF_BITMAP_T || repl == DRBD_R_BEHIND) &&
+	       (repl == DRBD_R_WF_BITMAP_T || repl == DRBD_R_BEHIND ||
+		repl == DRBD_R_STARTING_SYNC_T) &&
 	       drbd_req_disk(pd->dev) > DRBD_D_INCONSISTENT;
 }
 
@@ -1127,10 +1128,14 @@ static bool drbd_target_awaits_helper(struct drbd_peer_device *pd)
  * take a snapshot, and mark the disk Inconsistent. The receiver cannot wait for
  * the start itself, as that may need a COMMIT from further down the stream.
  */
-int drbd_resync_early_write(struct drbd_peer_device *pd)
+int drbd_resync_early_write(struct drbd_peer_device *pd, u32 dp_flags)
 {
 	struct drbd_change chg;
 
+	/* It was sent before the source learned of our invalidate command. */
+	if (drbd_peer_repl(pd) == DRBD_R_STARTING_SYNC_T &&
+	    !(dp_flags & DRBD_DP_MAY_SET_IN_SYNC))
+		return 0;
 	drbd_incoming_commit(pd->conn);
 	if (wait_event_interruptible(pd->dev->res->st.wait,
 				     !drbd_target_awaits_helper(pd)))
