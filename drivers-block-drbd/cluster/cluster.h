@@ -179,6 +179,7 @@ void drbd_fence_work(struct work_struct *work);
 void drbd_fence_queue(struct drbd_connection *conn);
 void drbd_fence_resume_io(struct drbd_connection *conn, bool anyway);
 void drbd_req_release_peer(struct drbd_connection *conn);
+unsigned int drbd_count_up_to_date(struct drbd_resource *res);
 
 enum drbd_rv drbd_demote_local(struct drbd_resource *res, bool force);
 void drbd_demote_before_first_volume(struct drbd_resource *res);
@@ -284,9 +285,18 @@ void drbd_handshake_note_attaches(struct drbd_resource *res);
 bool drbd_exposed_revert(struct drbd_peer_device *pd,
 			 struct drbd_uuid_env *env);
 void drbd_connect_work(struct work_struct *work);
+void drbd_handshake_validate_state(struct drbd_connection *conn);
+bool drbd_peer_lagged(struct drbd_peer_device *pd);
+bool drbd_outdated_by_peer(struct drbd_peer_device *pd);
+int drbd_receive_state_handshake(struct drbd_peer_device *pd,
+				 const struct drbd_wire_state *state);
+
+/* peer_state.c */
 int drbd_got_state(struct drbd_peer_device *pd,
 		   const struct drbd_wire_state *state);
-void drbd_handshake_validate_state(struct drbd_connection *conn);
+
+/* claim.c */
+bool drbd_uuid_revise_claim(struct drbd_peer_device *pd);
 
 /* compare.c */
 void drbd_add_last_peer_uuids(struct drbd_device *dev,
@@ -319,7 +329,6 @@ bool drbd_ping_weak_voters(struct drbd_peer_device *pd, u64 weak);
 bool drbd_must_meet_disk_first(struct drbd_peer_device *pd);
 
 /* uuid.c */
-bool drbd_uuid_revise_claim(struct drbd_peer_device *pd);
 void drbd_forget_raised_peer(struct drbd_device *dev, int node, int peer,
 			     const struct drbd_twopc_env *env,
 			     const struct drbd_twopc_apply *apply);

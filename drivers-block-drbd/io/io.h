@@ -214,7 +214,7 @@ void drbd_request_work(struct work_struct *work);
 void drbd_req_unblock_work(struct work_struct *work);
 void drbd_req_discard_work(struct work_struct *work);
 
-/* request.c */
+/* transfer_log.c */
 struct drbd_req *drbd_log_next(struct drbd_req *req);
 struct drbd_req *drbd_log_next_write(struct drbd_req *req);
 struct drbd_req *drbd_log_oldest_unconfirmed(struct drbd_connection *conn,
@@ -229,6 +229,8 @@ bool drbd_req_acked_unstable(struct drbd_device *dev, int node);
 void drbd_req_clear_in_sync(struct drbd_peer_device *pd);
 bool drbd_req_missed_by_peer(struct drbd_device *dev, int node);
 bool drbd_req_unfinished(struct drbd_device *dev);
+
+/* request.c */
 int drbd_request_pool_init(void);
 void drbd_request_pool_exit(void);
 struct drbd_req *drbd_req_alloc(gfp_t gfp);
