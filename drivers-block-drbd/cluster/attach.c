@@ -1139,6 +1139,8 @@ void drbd_volume_release_disk(struct work_struct *work)
 	wait_for_completion(&dev->local_idle);
 	/* Prefetching extents holds no disk reference. */
 	cancel_work_sync(&dev->actlog.work);
+	/* It must not unpin the writes of the next disk. */
+	cancel_work_sync(&dev->unpin_work);
 	if (disk != DRBD_D_DISKLESS) {
 		if (!drbd_bm_write(backing, &dev->bm, &dev->bm_lock) &&
 		    disk == DRBD_D_DETACHING) {

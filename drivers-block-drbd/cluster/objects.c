@@ -399,7 +399,9 @@ struct drbd_device *drbd_device_create(struct drbd_resource *res, u32 minor,
 	INIT_LIST_HEAD(&dev->in_sync);
 	INIT_DELAYED_WORK(&dev->in_sync_work, drbd_in_sync_work);
 	INIT_LIST_HEAD(&dev->discards);
+	INIT_LIST_HEAD(&dev->pinned);
 	INIT_WORK(&dev->discard_work, drbd_req_discard_work);
+	INIT_WORK(&dev->unpin_work, drbd_req_unpin_work);
 	bio_list_init(&dev->waiting);
 	bio_list_init(&dev->refused);
 	INIT_DELAYED_WORK(&dev->refused_work, drbd_req_refused_work);

@@ -95,6 +95,8 @@ struct drbd_interval *drbd_interval_next(struct drbd_device *dev, u64 sector,
  * @segments: number of entries in @bvecs
  * @inline_bvecs: storage for @bvecs if they are few
  * @saved: copy of the data of an aborted write, or NULL
+ * @pinned: @master of an aborted write, while it must not end; or NULL
+ * @pin: entry in &drbd_device.pinned, while @pinned is set
  * @at_disk: time of local submission, in jiffies
  * @op: operation and flags of @master
  * @sector: start sector
@@ -110,6 +112,7 @@ struct drbd_interval *drbd_interval_next(struct drbd_device *dev, u64 sector,
  * @released: aborted and finished with; freed when the disk completes it
  * @held: we hold references to the pages in @bvecs
  * @bounced: @local uses bounce pages, and its completion has not started
+ * @unpins: has succeeded without a disk that still has aborted writes
  * @dagtag: position in the write stream, for writes with data
  * @uuid: from drbd_write_uuid(), likewise
  * @exposed: the exposed UUID when it was sent, or 0 during a rotation, likewise
@@ -129,6 +132,8 @@ struct drbd_req {
 	unsigned int segments;
 	struct bio_vec inline_bvecs[4];
 	struct bio *saved;
+	struct bio *pinned;
+	struct list_head pin;
 	u64 at_disk;
 	blk_opf_t op;
 	u64 sector;
@@ -142,6 +147,7 @@ struct drbd_req {
 	bool released;
 	bool held;
 	bool bounced;
+	bool unpins;
 	u64 dagtag;
 	u64 uuid;
 	u64 exposed;
@@ -249,6 +255,8 @@ void drbd_req_dec_in_flight(struct drbd_req *req);
 void drbd_req_end_master(struct drbd_req *req, blk_status_t status);
 void drbd_req_collect_local(struct drbd_req *req);
 void drbd_req_hold_pages(struct drbd_req *req, bool hold);
+struct bio *drbd_req_unpin_master(struct drbd_req *req);
+void drbd_req_unpin_work(struct work_struct *work);
 bool drbd_req_abort(struct drbd_device *dev);
 void drbd_req_event(struct drbd_req *req, enum drbd_request_event event,
 		    int node, bool hold);

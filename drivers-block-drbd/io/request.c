@@ -373,6 +373,9 @@ static bool drbd_req_untracked(struct drbd_req *req,
 	if (drbd_req_awaits_uuid_ack(req->dev, req->epoch) &&
 	    drbd_req_acked_peers(req))
 		return true;
+	/* Only the retry can unpin it; see drbd_req_check_unpin(). */
+	if (req->pinned)
+		return true;
 	/* Our disk was attached later; its sync source may lack the write. */
 	if (io->disk == DRBD_D_UP_TO_DATE && !(req->r.state & local))
 		return true;
@@ -415,6 +418,18 @@ static bool drbd_req_failed_on(struct drbd_req *req, u64 peers)
 	return false;
 }
 
+/* Was @req started after the loss of a disk that still pins aborted writes? */
+static bool drbd_req_follows_pinned(struct drbd_req *req)
+{
+	struct drbd_req *aborted =
+		list_first_entry_or_null(&req->dev->pinned, struct drbd_req,
+					 pin);
+
+	return aborted && req->iv.id > aborted->iv.id &&
+	       !(req->r.state & (DRBD_REQ_LOCAL_PENDING |
+				 DRBD_REQ_LOCAL_COMPLETED));
+}
+
 /*
  * A write has succeeded, so the node can no longer go back from the exposed
  * generation to last_used. While the former is unconfirmed, a late write that
@@ -426,6 +441,7 @@ static void drbd_req_use_generation(struct drbd_req *req)
 	u64 acked = drbd_req_acked_peers(req);
 
 	drbd_new_uuid_used(req->dev, req->uuid, acked);
+	req->unpins = drbd_req_follows_pinned(req);
 	if (!(req->r.state & DRBD_REQ_LOCAL_OK))
 		drbd_note_missed_write_84(req->dev);
 	/* Do not hide the loss of our own writes by giving up their UUID. */
@@ -812,6 +828,31 @@ static void drbd_req_account_local(struct drbd_req *req, u32 fx, int node)
 			  node);
 }
 
+/*
+ * @req has succeeded without the abandoned disk, so it follows the UUID that
+ * leaves that disk behind. Once the UpToDate peers have written it, they have
+ * stored that UUID. With protocols A and B, only the barrier ack shows this.
+ */
+static void drbd_req_check_unpin(struct drbd_req *req)
+{
+	const struct drbd_io_state *io = drbd_io_state(req->dev);
+	bool written = false;
+	int node;
+
+	drbd_request_for_each_peer(&req->r, node) {
+		u16 net = req->r.net[node];
+
+		if (io->stale & drbd_node_mask(node) ||
+		    !(net & DRBD_REQ_EXP_BARRIER_ACK))
+			continue;
+		if (!(net & (DRBD_REQ_EXP_WRITE_ACK | DRBD_REQ_NET_DONE)))
+			return;
+		written |= drbd_request_peer_confirmed(&req->r, node);
+	}
+	if (written && io->quorate && drbd_req_follows_pinned(req))
+		queue_work(drbd_wq, &req->dev->unpin_work);
+}
+
 /* May free @req. Returns @fx and the effects that followed from it. */
 static u32 drbd_req_apply_effects(struct drbd_req *req, u32 fx, int node)
 {
@@ -831,6 +872,8 @@ static u32 drbd_req_apply_effects(struct drbd_req *req, u32 fx, int node)
 	}
 	if (fx & DRBD_REQ_FX_COMPLETE)
 		fx |= drbd_req_complete(req);
+	if (unlikely(req->unpins))
+		drbd_req_check_unpin(req);
 	if (fx & DRBD_REQ_FX_DONE)
 		fx |= drbd_req_done(req, &al_wanted);
 	if (fx & DRBD_REQ_FX_UNLOG)
@@ -946,11 +989,60 @@ void drbd_req_hold_pages(struct drbd_req *req, bool hold)
 }
 
 /*
- * After the abort, the application may modify the pages of a write. The disk
- * would store that, and can still become a sync source: its metadata cannot be
- * told from that of a crashed Primary. So keep the data, unless memory is
- * short, for drbd_req_repeat_aborted(). Only the state lock keeps @req->master
- * from completing during the copy.
+ * Once the master bio ends, the application may modify the pages of an aborted
+ * write. The disk would store that, and could still become a sync source: its
+ * metadata cannot be told from that of a crashed Primary. So whatever becomes
+ * of the request and its retries, keep that bio from ending until the disk has
+ * completed the write, or the peers have left the disk behind.
+ */
+static void drbd_req_pin_master(struct drbd_req *req)
+{
+	lockdep_assert_held(&req->dev->res->st.lock);
+
+	bio_inc_remaining(req->master);
+	req->pinned = req->master;
+	list_add_tail(&req->pin, &req->dev->pinned);
+}
+
+/* Returns a bio for bio_endio() once the state lock is dropped, or NULL. */
+struct bio *drbd_req_unpin_master(struct drbd_req *req)
+{
+	struct bio *bio = req->pinned;
+
+	lockdep_assert_held(&req->dev->res->st.lock);
+
+	if (bio)
+		list_del(&req->pin);
+	req->pinned = NULL;
+	return bio;
+}
+
+static struct bio *drbd_req_unpin_next(struct drbd_device *dev)
+{
+	struct drbd_req *req;
+
+	guard(spinlock_irq)(&dev->res->st.lock);
+	req = list_first_entry_or_null(&dev->pinned, struct drbd_req, pin);
+	return req ? drbd_req_unpin_master(req) : NULL;
+}
+
+/* A bio may be waiting for its retry, so it cannot go on another bio_list. */
+void drbd_req_unpin_work(struct work_struct *work)
+{
+	struct drbd_device *dev =
+		container_of(work, struct drbd_device, unpin_work);
+	struct bio *bio;
+
+	while ((bio = drbd_req_unpin_next(dev))) {
+		bio_endio(bio);
+		cond_resched();
+	}
+}
+
+/*
+ * A disk that was left behind can still be used, if its peers are lost. So keep
+ * the data, unless memory is short, for drbd_req_repeat_aborted(). Only the
+ * state lock keeps @req->master from completing during the copy.
  */
 static void drbd_req_save_data(struct drbd_req *req)
 {
@@ -1021,8 +1113,10 @@ bool drbd_req_abort(struct drbd_device *dev)
 			bucket++;
 			continue;
 		}
-		if (req->bvecs)
+		if (req->bvecs) {
+			drbd_req_pin_master(req);
 			drbd_req_save_data(req);
+		}
 		drbd_req_hold_pages(req, true);
 		drbd_req_event(req, DRBD_REQ_EV_LOCAL_ABORT, DRBD_NO_NODE,
 			       false);

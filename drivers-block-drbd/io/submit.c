@@ -253,6 +253,7 @@ static void drbd_req_local_complete(struct bio *bio)
 	struct drbd_req *req = bio->bi_private;
 	struct drbd_device *dev = req->dev;
 	int error = blk_status_to_errno(bio->bi_status);
+	struct bio *pinned = NULL;
 	unsigned long irq;
 	bool final;
 
@@ -275,14 +276,18 @@ static void drbd_req_local_complete(struct bio *bio)
 	req->r.error = error;
 	if (final)
 		req->r.state |= DRBD_REQ_NO_RETRY;
-	if (req->r.state & DRBD_REQ_LOCAL_ABORTED)
+	if (req->r.state & DRBD_REQ_LOCAL_ABORTED) {
 		drbd_req_hold_pages(req, false);
+		pinned = drbd_req_unpin_master(req);
+	}
 	if (req->r.state & DRBD_REQ_WRITE)
 		drbd_interval_advance(dev, &req->iv,
 				      DRBD_INTERVAL_BACKING_COMPLETED);
 	drbd_req_event(req, error ? drbd_req_error_event(req) :
 		       DRBD_REQ_EV_LOCAL_OK, DRBD_NO_NODE, false);
 	drbd_req_unlock(dev->res, irq);
+	if (pinned)
+		bio_endio(pinned);
 out:
 	drbd_put_ldev(dev);
 }

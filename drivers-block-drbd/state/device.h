@@ -171,6 +171,8 @@ struct drbd_read_counters {
  * @unblock_work: starts the writes on @ready
  * @discards: requests whose submission sleeps, such as discards [S]
  * @discard_work: processes @discards
+ * @pinned: aborted writes that keep their master bio from ending [S]
+ * @unpin_work: lets those bios end, once the peers have left the disk behind
  * @waiting: bios waiting for admission [S]
  * @refused: bios that a peer refused while it counted as UpToDate [S]
  * @refused_work: moves @refused to @waiting
@@ -342,6 +344,8 @@ struct drbd_device {
 	struct work_struct unblock_work;
 	struct list_head discards;
 	struct work_struct discard_work;
+	struct list_head pinned;
+	struct work_struct unpin_work;
 	struct bio_list waiting;
 	struct bio_list refused;
 	struct delayed_work refused_work;
