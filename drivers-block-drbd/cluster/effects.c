@@ -201,7 +201,8 @@ static void drbd_state_refresh_inputs(struct drbd_states *st)
 		sc->old.allow_remote_read = conn->conf.allow_remote_read;
 		sc->unmet = !conn->connects;
 		sc->owes_writes = conn->conf.wire_protocol == DRBD_PROTOCOL_B &&
-				  !list_empty(&conn->in.held) &&
+				  (!list_empty(&conn->in.held) ||
+				   conn->in.active) &&
 				  drbd_state_conn_closing(s, sc->node_id);
 		sc->voted = drbd_twopc_connects(tp, sc->node_id) &&
 			    tp->state == DRBD_TWOPC_REPLIED &&

@@ -133,8 +133,9 @@ static enum drbd_rv check_disk_in_handshake(const struct check_ctx *at)
 }
 
 /*
- * A detach fails the writes that wait for an earlier epoch. A lost Primary may
- * have completed them, and cannot record that this disk lacks them.
+ * A detach fails the writes that wait for an earlier epoch, a conflict or the
+ * activity log. A lost Primary may have completed them, and cannot record that
+ * this disk lacks them.
  */
 static enum drbd_rv check_owed_writes(const struct check_ctx *at)
 {

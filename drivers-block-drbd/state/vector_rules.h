@@ -189,7 +189,7 @@ struct drbd_state_conn {
 	bool async;		/* protocol A or B */
 	bool unmet;		/* it has never been Connected */
 	bool voted;		/* we have agreed to the peer's connect */
-	/* lost, but writes that have got P_RECV_ACK are yet to be started */
+	/* lost, but writes that have got P_RECV_ACK are yet to be written */
 	bool owes_writes;
 };
 
