@@ -758,6 +758,31 @@ static bool drbd_resync_may_start(struct drbd_peer_device *pd, bool target)
 	return !grow || drbd_resync_check_grow_source(pd);
 }
 
+/*
+ * Will this disk have all flushed writes of a lost Primary after the resync
+ * from @pd? DRBD_MDF_SYNC_MIRROR then keeps an asynchronous peer from undoing
+ * them, even after a restart. A source that is @crashed has them. So has one
+ * with protocol C in our generation, if we were that Primary or its mirror.
+ */
+static void drbd_resync_update_mirror(struct drbd_peer_device *pd, bool crashed)
+{
+	const struct drbd_state_vector *s = &pd->dev->res->st.s;
+	struct drbd_state_dev *sd = drbd_req_state(pd->dev);
+	bool mirror = crashed;
+	unsigned int c;
+
+	if (pd->conn->conf.wire_protocol == DRBD_PROTOCOL_C &&
+	    drbd_uuid_equal(pd->uuids.current_uuid,
+			    pd->dev->uuids.current_uuid))
+		mirror |= sd->old.crashed_primary;
+	else
+		sd->md_flags &= ~DRBD_MDF_SYNC_MIRROR;
+	for (c = 0; mirror && c < s->nconn; c++) {
+		if (s->conn[c].async)
+			sd->md_flags |= DRBD_MDF_SYNC_MIRROR;
+	}
+}
+
 /* The caller holds a disk reference. */
 static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 					   bool target)
@@ -795,16 +820,8 @@ static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 	unstable = target && !drbd_source_is_stable(pd);
 	crashed = target && pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY;
 	finished = !target && r->end_seen;
-	/* An asynchronous source or a new generation invalidates the flag. */
-	if (target && (pd->conn->conf.wire_protocol != DRBD_PROTOCOL_C ||
-		       !drbd_uuid_equal(pd->uuids.current_uuid,
-					dev->uuids.current_uuid)))
-		st->s.dev[drbd_states_dev(st, dev->volume)].md_flags &=
-			~DRBD_MDF_SYNC_MIRROR;
-	/* An asynchronous source with this flag has all completed writes. */
-	if (crashed && pd->conn->conf.wire_protocol != DRBD_PROTOCOL_C)
-		st->s.dev[drbd_states_dev(st, dev->volume)].md_flags |=
-			DRBD_MDF_SYNC_MIRROR;
+	if (target)
+		drbd_resync_update_mirror(pd, crashed);
 	drbd_resync_propose_start(pd, target, admitted);
 	if (source_84) {
 		/* An 8.4 target does not report its new disk state. */
