@@ -81,9 +81,12 @@ struct transfer {
 static void app_endio(struct bio *bio)
 {
 	struct transfer *t = bio->bi_private;
+	struct node *n = t->io->life->node;
 
 	for (unsigned int i = 0; t->io->kind == IO_READ && i < t->n_pages; i++)
 		memcpy(t->data + i * PAGE_SIZE, page_address(t->pages[i]), PAGE_SIZE);
+	for (unsigned int i = 0; t->io->kind == IO_WRITE && !no_disk(n, t->io->vol) && i < t->n_pages; i++)
+		t->io->abandoned |= disk_will_store(&n->vol[t->io->vol], t->pages[i]);
 	judge_complete(t->io, !bio->bi_status, t->data);
 	complete(&t->io->done);
 }

@@ -353,6 +353,21 @@ bool disk_idle(const struct replica *r)
 	return list_empty(&r->data->bios) && list_empty(&r->meta->bios);
 }
 
+/* Has a pending write yet to take its data from @page? */
+bool disk_will_store(const struct replica *r, const struct page *page)
+{
+	struct disk_request *rq;
+	struct bvec_iter iter;
+	struct bio_vec bv;
+
+	list_for_each_entry(rq, &r->data->bios, list)
+		if (!rq->applied && bio_op(rq->bio) == REQ_OP_WRITE)
+			bio_for_each_segment(bv, rq->bio, iter)
+				if (bv.bv_page == page)
+					return true;
+	return false;
+}
+
 static void store_plug(struct store *s, struct life *life, int vol, const char *suffix)
 {
 	struct port *port = malloc(sizeof(*port));

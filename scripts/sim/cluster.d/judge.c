@@ -23,6 +23,7 @@ static bool used_in_minority[VOLUMES];	/* likewise for any request, completed or
 static bool forked[VOLUMES];	/* a stale node has started a generation too; only a split brain is excused by that */
 static u32 cut_off[VOLUMES];	/* nodes that a Primary is going to leave behind, as it was writing when their link failed */
 static u32 failed_without[VOLUMES];	/* nodes that a Primary has left behind when its disk failed, even if idle; including itself */
+static const char resolved_away[] = "a split brain was resolved";
 static const char *unguarded;	/* why quorum or fencing cannot keep an old node from taking over any more */
 
 /* A clock that orders all that the judge sees, even within one instant. */
@@ -839,7 +840,7 @@ void judge_discard(u32 winners)
 
 			/* Zeroes carry no stamp: an unwritten sector passes for @w, or for a later discard of it. */
 			if (!no_disk(n, w->vol) && (!has(n, w) || (!sent && (w->kind == IO_ZERO || has_zeroes(n, w)))))
-				w->excuse = "a split brain was resolved";
+				w->excuse = resolved_away;
 		}
 	}
 }
@@ -1144,6 +1145,16 @@ static void check_still_there(const struct io *read, const struct node *n)
 	}
 }
 
+/* "A write that was aborted": a disk that was left behind may have what its pages held later. That shows if it is used anyway. */
+static bool may_be_garbage(const struct io *read, u64 sector)
+{
+	for_each_io(w)
+		if (w->abandoned && w->acked && covers(w, read->vol, sector) &&
+		    (w->excuse == resolved_away || read->may_be_stale || may_be_stale(read)))
+			return true;
+	return false;
+}
+
 static void check_read(struct io *read, const u8 *data)
 {
 	world.count[N_READS]++;
@@ -1155,7 +1166,7 @@ static void check_read(struct io *read, const u8 *data)
 	}
 	/* Further up, a volume that has grown may hold old metadata. */
 	for (u64 at = read->sector; at < MIN_SECTORS && covers(read, read->vol, at); at++)
-		if (stamp_of(data + (at - read->sector) * SECTOR_SIZE, at) == STAMP_GARBAGE)
+		if (stamp_of(data + (at - read->sector) * SECTOR_SIZE, at) == STAMP_GARBAGE && !may_be_garbage(read, at))
 			failure("read returns garbage", "%s in sector %llu", io_text(read), at);
 	for_each_io(w) {
 		if (!must_survive(w) || w->vol != read->vol || !precedes(w, read))

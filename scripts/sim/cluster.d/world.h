@@ -164,6 +164,7 @@ struct io {
 	u64 hold;			/* a reader stays for so long, and reads again */
 	bool acked, flushed;
 	bool exclusive;			/* completed before world.dual was set */
+	bool abandoned;			/* it has completed while a disk still had its pages */
 	bool split;			/* into several requests, which complete one by one */
 	u32 servers;			/* good disks that could have served it all along */
 	bool may_be_stale;		/* of a read */
@@ -357,6 +358,7 @@ void disk_plug(struct life *life, int vol);
 void disk_grow(struct node *n, int vol);
 void disk_power_off(struct node *n, int vol);
 bool disk_idle(const struct replica *r);
+bool disk_will_store(const struct replica *r, const struct page *page);
 bool disk_is_consistent(struct node *n, int vol);
 u64 disk_current_uuid(struct node *n, int vol);
 void disk_apply_al(struct node *n, int vol);
