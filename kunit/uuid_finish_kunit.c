@@ -561,6 +561,15 @@ static void finish_elsewhere_primary_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, moves.clear, 0);
 	f->view[2].flags = 0;
 
+	/* After an I/O error, only its state does. */
+	add_peer(f, 2, DRBD_D_INCONSISTENT, DRBD_R_ESTABLISHED);
+	f->view[2].current_uuid = A;
+	f->ids.slots[2].uuid = B;
+	drbd_uuid_detect_finished(&f->ids, &f->env, 1, 0, &moves);
+	KUNIT_EXPECT_EQ(test, moves.clear, 0);
+	KUNIT_EXPECT_EQ(test, moves.obsolete, 4);
+	add_peer(f, 2, DRBD_D_UNKNOWN, DRBD_R_OFF);
+
 	/* The sender has lost the Primary. */
 	f->env.peer[1].disk = DRBD_D_OUTDATED;
 	f->ids.slots[2].uuid = B;

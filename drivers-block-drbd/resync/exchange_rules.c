@@ -866,12 +866,17 @@ static bool reported_in_sync(const struct drbd_peer_uuids *view, int from,
 
 /*
  * A third node may have no bitmap UUID for an Inconsistent disk that has missed
- * its generation. So while the peer's own UUIDs (@view, or NULL) disagree, its
- * bits must stay: a resync that needs them may be about to start.
+ * its generation. So while the peer's own state or UUIDs disagree, its bits
+ * must stay: a resync that needs them may be about to start. After an I/O
+ * error, only the state does.
  */
 static bool peer_reports_lag(const struct drbd_uuids *ids,
-			     const struct drbd_peer_uuids *view)
+			     const struct drbd_uuid_peer *peer)
 {
+	const struct drbd_peer_uuids *view = peer->uuids;
+
+	if (drbd_uuid_connected(peer) && peer->disk == DRBD_D_INCONSISTENT)
+		return true;
 	return view &&
 	       (view->flags & DRBD_UUID_FLAG_INCONSISTENT ||
 		!drbd_uuid_equal(view->current_uuid, ids->current_uuid));
@@ -904,7 +909,7 @@ static void uuid_node_resynced(struct drbd_uuids *ids,
 		    env->peer[from].disk != DRBD_D_CONSISTENT &&
 		    !env->peer[from].uuids->dirty_bits &&
 		    !(env->owed & drbd_node_mask(n))) {
-			if (peer_reports_lag(ids, env->peer[n].uuids))
+			if (peer_reports_lag(ids, &env->peer[n]))
 				moves->obsolete |= drbd_node_mask(n);
 			else
 				moves->clear |= drbd_node_mask(n);
