@@ -451,6 +451,24 @@ static void handshake_attach_good_secondary_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, r.notices, DRBD_HS_MAYBE_UNUSED);
 }
 
+/* The peer follows a Primary. Our UUID is only unused if that is another one. */
+static void handshake_uuid_in_transit_test(struct kunit *test)
+{
+	static const struct hs_row row = { "", "C=a H=c", "C=c", .proto = 124 };
+	struct drbd_handshake *h = make_handshake(test, &row);
+	struct drbd_peer_uuids *view = (struct drbd_peer_uuids *)h->c.view;
+	struct drbd_uuids *ids = (struct drbd_uuids *)h->c.ids;
+	struct drbd_handshake_result r;
+
+	view->flags &= ~DRBD_UUID_FLAG_STABLE;
+	ids->slots[h->c.peer].confirmed = ids->history[0];
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_REVERT_SELF);
+	h->uuid_in_transit = true;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_NONE);
+}
+
 /* A peer that does not go back is only waited for until @revert_overdue. */
 static void handshake_unused_wait_test(struct kunit *test)
 {
@@ -1458,6 +1476,7 @@ static struct kunit_case handshake_cases[] = {
 	KUNIT_CASE(handshake_attach_unused_test),
 	KUNIT_CASE(handshake_attach_idle_primary_test),
 	KUNIT_CASE(handshake_attach_good_secondary_test),
+	KUNIT_CASE(handshake_uuid_in_transit_test),
 	KUNIT_CASE(handshake_unused_wait_test),
 	KUNIT_CASE(handshake_unused_copy_test),
 	KUNIT_CASE(handshake_weak_quorum_wait_test),

@@ -205,6 +205,9 @@ static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 	h->peer_left_behind |= drbd_peer_tagged_stale(pd);
 	h->stale_source = drbd_stale_source_exists(pd, &env);
 	h->left_behind = drbd_uuid_left_behind(&env, dev->res->node_id, h->c.self);
+	h->uuid_in_transit = h->peer_role == DRBD_ROLE_SECONDARY &&
+			     dev->uuid_sender & drbd_uuid_authoritative(&env) &
+			     pd->uuids.node_mask;
 	drbd_collect_revert_limits(pd, h);
 }
 

@@ -842,6 +842,8 @@ static bool peer_data_in_use(const struct drbd_handshake *h)
 		return false;
 	if (h->attach && h->disk > DRBD_D_INCONSISTENT)
 		return true;
+	if (h->uuid_in_transit && h->disk == DRBD_D_UP_TO_DATE)
+		return false;
 	return h->peer_role == DRBD_ROLE_PRIMARY ||
 	       !(h->c.view->flags & DRBD_UUID_FLAG_STABLE);
 }

@@ -59,6 +59,7 @@ struct drbd_handshake {
 	bool unconfirmed_absent;	/* an absent peer could show that */
 	bool defer_overdue;		/* we have waited enough for one */
 	bool uuid_pinned;		/* an Inconsistent third disk has it */
+	bool uuid_in_transit;		/* our Primary has sent it to both */
 	bool crashed;			/* this node has crashed as Primary */
 	bool peer_included;		/* see &drbd_device.included */
 	bool revert_overdue;		/* the peer has failed to revert */
