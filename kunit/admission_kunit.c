@@ -20,6 +20,10 @@ static const struct admission_row admission_rows[] = {
 	{ "count", { .suspend_count = 1, .limit = 8000 }, DRBD_ADMIT_WAIT },
 	{ "unstable", { .unstable = 1, .limit = 8000 }, DRBD_ADMIT_WAIT },
 	{ "new UUID", { .want_new_uuid = 1, .limit = 8000 }, DRBD_ADMIT_NEW_UUID },
+	{ "peers", { .await_peers = 1, .limit = 8000 }, DRBD_ADMIT_WAIT },
+	{ "peers, new UUID", { .await_peers = 1, .want_new_uuid = 1, .limit = 8000 },
+	  DRBD_ADMIT_NEW_UUID },
+	{ "error, peers", { .io_error = 1, .await_peers = 1, .limit = 8000 }, DRBD_ADMIT },
 	{ "limit", { .in_flight = 8000, .limit = 8000 }, DRBD_ADMIT_WAIT },
 	{ "below the limit", { .in_flight = 7999, .limit = 8000 }, DRBD_ADMIT },
 	{ "error, new UUID", { .io_error = 1, .want_new_uuid = 1, .limit = 8000 }, DRBD_ADMIT },
@@ -49,6 +53,8 @@ static void readmit_write_test(struct kunit *test)
 	admit = (struct drbd_admit_state) { .suspended = true };
 	KUNIT_EXPECT_TRUE(test, drbd_must_readmit_write(&admit));
 	admit = (struct drbd_admit_state) { .unstable = true };
+	KUNIT_EXPECT_TRUE(test, drbd_must_readmit_write(&admit));
+	admit = (struct drbd_admit_state) { .await_peers = true };
 	KUNIT_EXPECT_TRUE(test, drbd_must_readmit_write(&admit));
 	admit = (struct drbd_admit_state) { .want_new_uuid = true };
 	KUNIT_EXPECT_TRUE(test, drbd_must_readmit_write(&admit));

@@ -512,7 +512,13 @@ static void recv_strong_test(struct kunit *test)
 	/* Node 2 counts as unconfirmed until the first write. */
 	KUNIT_EXPECT_EQ(test, f->ids.slots[2].uuid, 0);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[2].confirmed, U);
-	drbd_uuid_first_write(&f->ids, 9);
+	f->ids.slots[1].confirmed = U;
+	drbd_uuid_first_write(&f->ids, 0, 9);
+	KUNIT_EXPECT_EQ(test, f->ids.slots[1].confirmed, U);
+	/* So does a connected follower, which may still have the old UUID. */
+	drbd_uuid_first_write(&f->ids, BIT_ULL(1), 9);
+	KUNIT_EXPECT_EQ(test, f->ids.slots[1].confirmed, 0);
+	KUNIT_EXPECT_EQ(test, f->ids.slots[1].fallback, U);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[1].uuid, 0);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[2].uuid, A);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[3].uuid, A);
@@ -538,7 +544,7 @@ static void recv_strong_diskless_test(struct kunit *test)
 	f->env.peer[1].role = DRBD_ROLE_PRIMARY;
 	f->ids.slots[3].uuid = T;
 	drbd_uuid_received_new_current(&f->ids, &f->env, A, ~0xdULL, 9, FRESH, &result);
-	drbd_uuid_first_write(&f->ids, 9);
+	drbd_uuid_first_write(&f->ids, 0, 9);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[2].uuid, A);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[3].uuid, T);
 }

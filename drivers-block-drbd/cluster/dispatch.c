@@ -129,6 +129,31 @@ static int drbd_rx_sync_param_88(struct drbd_connection *conn,
 	return drbd_rx_sync_param(conn, pd, p);
 }
 
+/*
+ * A write from @pd may complete as soon as we acknowledge it, and we may never
+ * learn that. So it counts as the confirmation of all peers that it has to
+ * reach; see drbd_new_uuid_awaits_peers(). Returns true if the superblock has
+ * to be written first. The receiver for another Primary may be doing that.
+ */
+static bool drbd_write_confirms_uuid(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	u64 followers, unconfirmed;
+
+	guard(spinlock_irq)(&dev->res->st.lock);
+	followers = drbd_acking_peers(dev);
+	if (!(followers & drbd_node_mask(pd->conn->node_id)) ||
+	    drbd_req_disk(dev) != DRBD_D_UP_TO_DATE ||
+	    dev->res->cluster.had_two_primaries)
+		followers = 0;
+	unconfirmed = dev->md_unconfirmed | dev->uuids.unreachable;
+	drbd_uuid_first_write(&dev->uuids, followers, pd->conn->in.dagtag.last);
+	if (!(unconfirmed & ~drbd_uuid_unconfirmed_peers(&dev->uuids)))
+		return false;
+	dev->md_dirty = true;
+	return true;
+}
+
 static int drbd_rx_write(struct drbd_connection *conn,
 			 struct drbd_peer_device *pd, struct drbd_packet *p)
 {
@@ -136,14 +161,9 @@ static int drbd_rx_write(struct drbd_connection *conn,
 
 	if (READ_ONCE(pd->resync.starting))
 		rv = drbd_resync_early_write(pd, p->body.data.dp_flags);
-	/* The receiver for another Primary may still be storing this. */
 	if (!rv && (READ_ONCE(pd->dev->uuids.unreachable) ||
-		    READ_ONCE(pd->dev->md_unreachable))) {
-		scoped_guard(spinlock_irq, &conn->res->st.lock) {
-			drbd_uuid_first_write(&pd->dev->uuids,
-					      conn->in.dagtag.last);
-			pd->dev->md_dirty = true;
-		}
+		    READ_ONCE(pd->dev->md_unconfirmed)) &&
+	    drbd_write_confirms_uuid(pd)) {
 		drbd_incoming_commit(conn);
 		drbd_md_sync(pd->dev);
 	}

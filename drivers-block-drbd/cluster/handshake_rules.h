@@ -180,7 +180,7 @@ void drbd_uuid_received_new_current(struct drbd_uuids *ids,
 				    const struct drbd_uuid_env *env, u64 uuid,
 				    u64 weak, u64 dagtag, u64 fresh,
 				    struct drbd_new_current_result *result);
-void drbd_uuid_first_write(struct drbd_uuids *ids, u64 dagtag);
+void drbd_uuid_first_write(struct drbd_uuids *ids, u64 followers, u64 dagtag);
 
 /* Time to wait for a resync to start before asking for one */
 #define DRBD_RESYNC_REQUEST_MS	1000

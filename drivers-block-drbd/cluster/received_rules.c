@@ -649,11 +649,12 @@ static void mark_unreachable(struct drbd_uuids *ids, u32 nodes, u32 marked,
 }
 
 /*
- * The first write of this generation has arrived, after @dagtag. From now on,
- * assume that the unreachable followers have the current UUID, which rules out
- * a revert. The caller writes the superblock before it submits that write.
+ * A write of this generation has arrived, after @dagtag. From now on, assume
+ * that @followers and the unreachable followers have the current UUID, which
+ * rules out a revert. The caller writes the superblock before it submits that
+ * write.
  */
-void drbd_uuid_first_write(struct drbd_uuids *ids, u64 dagtag)
+void drbd_uuid_first_write(struct drbd_uuids *ids, u64 followers, u64 dagtag)
 {
 	int n;
 
@@ -661,10 +662,15 @@ void drbd_uuid_first_write(struct drbd_uuids *ids, u64 dagtag)
 		struct drbd_uuid_slot *slot = &ids->slots[n];
 		u64 old = slot->uuid ? 0 : slot->confirmed;
 
-		if (!(ids->unreachable & drbd_node_mask(n)) || !old)
+		if (!old)
 			continue;
-		drbd_uuid_set_slot(ids, n, ids->current_uuid, dagtag);
-		slot->fallback = old;
+		if (ids->unreachable & drbd_node_mask(n)) {
+			drbd_uuid_set_slot(ids, n, ids->current_uuid, dagtag);
+			slot->fallback = old;
+		} else if (followers & drbd_node_mask(n)) {
+			slot->fallback = drbd_uuid_fallback(slot);
+			slot->confirmed = 0;
+		}
 	}
 	ids->unreachable = 0;
 }

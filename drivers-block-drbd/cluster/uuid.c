@@ -1201,6 +1201,8 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
 	todo = drbd_store_peer_uuids(pd, uuids, connecting, &flush);
 	if (todo & DRBD_RECV_EXPOSE_LATER)
 		dev->exposed_later = uuids->current_uuid;
+	if (dev->uuid_sent_at)
+		drbd_req_kick_waiting(dev);
 	spin_unlock_irq(&dev->res->st.lock);
 	if (todo & DRBD_RECV_DROP) {
 		drbd_err(pd,

@@ -306,6 +306,8 @@ void drbd_cancel_new_uuid(struct drbd_device *dev, u64 weak);
 bool drbd_new_uuid_succeeds(struct drbd_device *dev, u64 weak);
 void drbd_new_uuid_wait_stored(struct drbd_peer_device *pd, u64 weak);
 u64 drbd_write_uuid(struct drbd_device *dev, int writer);
+u64 drbd_acking_peers(struct drbd_device *dev);
+bool drbd_new_uuid_awaits_peers(struct drbd_device *dev);
 void drbd_new_uuid_used(struct drbd_device *dev, u64 uuid, u64 acked);
 void drbd_note_missed_write_84(struct drbd_device *dev);
 bool drbd_new_uuid_hold_bio(struct drbd_device *dev, struct bio *bio,

@@ -196,6 +196,7 @@ static bool drbd_new_uuid_diskless(struct drbd_device *dev, bool forced)
 	if (tell) {
 		dev->exposed.newest_nodes = ~weak;
 		dev->exposed.fallback = exposed;
+		dev->uuid_sent_at = get_jiffies_64();
 	}
 	spin_unlock_irq(&dev->res->st.lock);
 	/* A Consistent disk of our own does not get the new UUID. */
@@ -297,6 +298,70 @@ void drbd_new_uuid_used(struct drbd_device *dev, u64 uuid, u64 acked)
 	}
 	dev->md_dirty = true;
 	queue_work(drbd_disk_wq, &dev->confirm_work);
+}
+
+/* Mask of the peers with protocol B or C, whether connected or not */
+u64 drbd_acking_peers(struct drbd_device *dev)
+{
+	u64 nodes = 0;
+	int node;
+
+	for (node = 0; node < DRBD_NODES; node++) {
+		struct drbd_peer_device *pd = drbd_device_peer(dev, node);
+
+		if (pd && pd->conn->conf.wire_protocol != DRBD_PROTOCOL_A)
+			nodes |= drbd_node_mask(node);
+	}
+	return nodes;
+}
+
+/* Mask of the Secondaries that take a write for each other's confirmation */
+static u64 drbd_followers(struct drbd_device *dev)
+{
+	u64 nodes = drbd_acking_peers(dev) & ~drbd_io_state(dev)->stale;
+
+	if (hweight64(nodes) < 2 || dev->res->cluster.had_two_primaries)
+		return 0;
+	return nodes;
+}
+
+/* Is the UpToDate peer @pd expected to confirm our last UUID soon? */
+static bool drbd_confirmation_due(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_connection *conn = pd->conn;
+	u64 limit = conn->conf.ping_int * HZ + conn->conf.timeout * HZ / 10;
+
+	/* DRBD 9.3 does not confirm during an online verify. */
+	if (conn->link.version < 124 || drbd_repl_is_verify(drbd_pd_repl(pd)) ||
+	    !time_before64(get_jiffies_64(), dev->uuid_sent_at + limit))
+		return false;
+	if (drbd_req_disk(dev) != DRBD_D_UP_TO_DATE)
+		return dev->exposed.unconfirmed && pd->uuids.advanced_from;
+	return drbd_uuid_unconfirmed_peers(&dev->uuids) &
+	       drbd_node_mask(conn->node_id);
+}
+
+/*
+ * Must writes wait for peers to confirm our last UUID? A Secondary that gets a
+ * write assumes that the others have that UUID too, and no longer reverts it.
+ * If it is wrong, a takeover ends in a split brain, but no write is lost. So
+ * the wait can be limited; it only has to outlast the detection of a dead link.
+ */
+bool drbd_new_uuid_awaits_peers(struct drbd_device *dev)
+{
+	u64 nodes;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	for (nodes = drbd_followers(dev); nodes; nodes &= nodes - 1) {
+		int node = __ffs64(nodes);
+
+		if (drbd_confirmation_due(drbd_device_peer(dev, node)))
+			return true;
+	}
+	dev->uuid_sent_at = 0;
+	return false;
 }
 
 /*
@@ -564,8 +629,10 @@ static bool drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 	if (!made)
 		return true;
 	drbd_md_sync(dev);
-	scoped_guard(spinlock_irq, &st->lock)
+	scoped_guard(spinlock_irq, &st->lock) {
 		dev->unannounced = 0;
+		dev->uuid_sent_at = get_jiffies_64();
+	}
 	wake_up_all(&st->wait);
 	if (drbd_new_uuid_revert(dev, old))
 		return true;

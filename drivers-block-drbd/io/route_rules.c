@@ -25,6 +25,8 @@ enum drbd_admission drbd_admit_request(const struct drbd_admit_state *state)
 		return DRBD_ADMIT_WAIT;
 	if (!state->io_error && state->want_new_uuid)
 		return DRBD_ADMIT_NEW_UUID;
+	if (!state->io_error && state->await_peers)
+		return DRBD_ADMIT_WAIT;
 	return state->in_flight < state->limit ? DRBD_ADMIT : DRBD_ADMIT_WAIT;
 }
 
@@ -36,7 +38,8 @@ enum drbd_admission drbd_admit_request(const struct drbd_admit_state *state)
 bool drbd_must_readmit_write(const struct drbd_admit_state *state)
 {
 	return !state->io_error &&
-	       (state->suspended || state->unstable || state->want_new_uuid);
+	       (state->suspended || state->unstable || state->want_new_uuid ||
+		state->await_peers);
 }
 
 /*

@@ -27,6 +27,7 @@ struct drbd_admit_state {
 	unsigned int suspend_count;
 	bool unstable;		/* see drbd_state_blocks_new_io() */
 	bool want_new_uuid;	/* the current UUID must be rotated first */
+	bool await_peers;	/* see drbd_new_uuid_awaits_peers() */
 	unsigned int in_flight;	/* number of admitted requests */
 	unsigned int limit;	/* maximum for @in_flight */
 };

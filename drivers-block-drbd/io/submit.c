@@ -159,6 +159,8 @@ static struct drbd_admit_state drbd_admission_inputs(struct drbd_device *dev,
 		.unstable = io->unstable,
 		.want_new_uuid = (sd && sd->old.want_new_uuid) ||
 				 dev->generating,
+		.await_peers = unlikely(dev->uuid_sent_at) && write &&
+			       drbd_new_uuid_awaits_peers(dev),
 		.in_flight = dev->in_flight[write],
 		.limit = dev->res->opts.nr_requests,
 	};
@@ -1276,6 +1278,10 @@ static bool drbd_req_process_waiting(struct drbd_device *dev)
 		spin_unlock_irqrestore(&dev->res->st.lock, irq);
 		return drbd_new_uuid_before_io(dev, write);
 	case DRBD_ADMIT_WAIT:
+		/* Poll for the time limit of drbd_new_uuid_awaits_peers(). */
+		if (write && dev->uuid_sent_at)
+			queue_delayed_work(submit_wq, &dev->refused_work,
+					   HZ / 10);
 		break;
 	}
 	spin_unlock_irqrestore(&dev->res->st.lock, irq);

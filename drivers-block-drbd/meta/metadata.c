@@ -632,7 +632,7 @@ int drbd_md_write_superblock(struct drbd_device *dev,
 			     struct drbd_backing *backing, bool moving)
 {
 	bool lost = READ_ONCE(backing->writes_lost);
-	bool up_to_date, consistent, unreachable;
+	bool up_to_date, consistent;
 	unsigned long sources;
 	u64 unconfirmed;
 	u32 log_needed;
@@ -654,11 +654,8 @@ int drbd_md_write_superblock(struct drbd_device *dev,
 	consistent = dev->sb.flags & DRBD_MDF_CONSISTENT;
 	if (consistent)
 		WRITE_ONCE(dev->md_consistent, true);
-	unreachable = dev->uuids.unreachable;
-	if (unreachable)
-		WRITE_ONCE(dev->md_unreachable, true);
 	unconfirmed = drbd_uuid_unconfirmed_peers(&dev->uuids);
-	dev->md_unconfirmed |= unconfirmed;
+	WRITE_ONCE(dev->md_unconfirmed, dev->md_unconfirmed | unconfirmed);
 	spin_unlock_irq(&dev->res->st.lock);
 	if (dev->sb.flags & DRBD_MDF_CONSISTENT)
 		err = drbd_flush_before_md(backing);
@@ -680,9 +677,8 @@ int drbd_md_write_superblock(struct drbd_device *dev,
 		guard(spinlock_irq)(&dev->res->st.lock);
 		WRITE_ONCE(dev->md_up_to_date, up_to_date);
 		WRITE_ONCE(dev->md_consistent, consistent);
-		WRITE_ONCE(dev->md_unreachable, unreachable);
 		dev->md_uuid = dev->sb.current_uuid;
-		dev->md_unconfirmed = unconfirmed;
+		WRITE_ONCE(dev->md_unconfirmed, unconfirmed);
 	}
 	return err;
 }

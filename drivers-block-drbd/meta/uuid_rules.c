@@ -522,8 +522,10 @@ bool drbd_uuid_confirm(struct drbd_uuids *ids, u64 uuid, u64 nodes)
 	for (; nodes; nodes &= nodes - 1) {
 		struct drbd_uuid_slot *slot = &ids->slots[__ffs64(nodes)];
 
-		if (slot->fallback && uuid_age(ids, slot->fallback) > age)
+		if (slot->fallback && uuid_age(ids, slot->fallback) > age) {
 			slot->fallback = 0;
+			changed |= !slot->uuid;
+		}
 		if (!slot->confirmed || slot->uuid ||
 		    (age && uuid_age(ids, slot->confirmed) <= age))
 			continue;

@@ -130,6 +130,8 @@ struct drbd_read_counters {
  * @failing_creator: drbd_uuid_failing_creator() for the last adopted UUID [S]
  * @uuid_sender: mask of the Primary that has sent the current UUID, which may
  *   be this node, or 0; see drbd_write_uuid() [S]
+ * @uuid_sent_at: when this node sent its last new UUID, in jiffies, or 0 once
+ *   writes no longer wait for that; see drbd_new_uuid_awaits_peers() [S]
  * @confirm_work: stores changes of @uuids that were made in atomic context
  * @confirm_bios: writes whose completion waits for @confirm_work [S]
  * @sb: the rest of the superblock [S]
@@ -137,7 +139,6 @@ struct drbd_read_counters {
  * @md_up_to_date: the superblock on disk may have DRBD_MDF_WAS_UP_TO_DATE;
  *   after the attach, changed under &drbd_backing.io
  * @md_consistent: likewise for DRBD_MDF_CONSISTENT
- * @md_unreachable: likewise for the slots of &drbd_uuids.unreachable
  * @md_uuid: the current UUID in the superblock on disk [S]
  * @md_unconfirmed: mask of the peers that the superblock on disk may still show
  *   as not having confirmed the current UUID [S]
@@ -175,7 +176,7 @@ struct drbd_read_counters {
  * @unpin_work: lets those bios end, once the peers have left the disk behind
  * @waiting: bios waiting for admission [S]
  * @refused: bios that a peer refused while it counted as UpToDate [S]
- * @refused_work: moves @refused to @waiting
+ * @refused_work: moves @refused to @waiting, and has that checked again
  * @crash_owed: mask of peers that may differ because we crashed as Primary, or
  *   restarted while they stayed up [S]
  * @orphaned: peers that may lack writes of a lost Primary [S]
@@ -308,13 +309,13 @@ struct drbd_device {
 	u64 reverted_to;
 	u64 failing_creator;
 	u64 uuid_sender;
+	u64 uuid_sent_at;
 	struct work_struct confirm_work;
 	struct bio_list confirm_bios;
 	struct drbd_sb sb;
 	bool md_dirty;
 	bool md_up_to_date;
 	bool md_consistent;
-	bool md_unreachable;
 	u64 md_uuid;
 	u64 md_unconfirmed;
 	u64 outdating_since;
