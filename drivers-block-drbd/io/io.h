@@ -299,6 +299,7 @@ int drbd_got_flush_forward(struct drbd_connection *conn,
 void drbd_flush_got_request(struct drbd_connection *conn, u64 sequence);
 
 /* new_uuid.c */
+bool drbd_new_uuid_prepare(struct drbd_device *dev);
 bool drbd_volume_new_uuid(struct drbd_device *dev, bool forced);
 void drbd_new_uuid_after_conn_loss(struct drbd_device *dev, bool rebooted);
 void drbd_outdate_disk(struct drbd_device *dev, const char *cause);

@@ -12,6 +12,7 @@
  * resent. It then happens before I/O resumes.
  */
 
+#include <linux/delay.h>
 #include <linux/random.h>
 #include <linux/workqueue.h>
 
@@ -679,6 +680,45 @@ bool drbd_volume_new_uuid(struct drbd_device *dev, bool forced)
 	return true;
 }
 
+/* Is a write queued for a follower? Gives up at ping-timeout after @since. */
+static bool drbd_uuid_would_overtake(struct drbd_device *dev, u64 since)
+{
+	u64 nodes;
+
+	guard(spinlock_irq)(&dev->res->st.lock);
+	for (nodes = drbd_followers(dev); nodes; nodes &= nodes - 1) {
+		int node = __ffs64(nodes);
+		struct drbd_connection *conn = drbd_device_peer(dev, node)->conn;
+		struct drbd_req *req;
+
+		if (!time_before64(get_jiffies_64(),
+				   since + conn->conf.ping_timeo * HZ / 10))
+			continue;
+		for (req = conn->out.next; req; req = drbd_log_next(req)) {
+			if (req->dev == dev && req->r.state & DRBD_REQ_WRITE &&
+			    req->r.net[node] & DRBD_REQ_NET_QUEUED)
+				return true;
+		}
+	}
+	return false;
+}
+
+/*
+ * Call when a rotation is due. A follower would take a write that the new UUID
+ * overtakes for the first one of that generation, so let the queued ones go
+ * first. The wait is limited, as that peer may in turn wait for a peer ack.
+ * Then ping: peers that are lost together are detected one by one, and the next
+ * loss may cost us quorum. Returns false if a peer has not answered.
+ */
+bool drbd_new_uuid_prepare(struct drbd_device *dev)
+{
+	u64 since = get_jiffies_64();
+
+	while (drbd_uuid_would_overtake(dev, since))
+		msleep(1);
+	return drbd_ping_peers(dev->res);
+}
+
 /* A rotation that is under way counts too, so that the caller waits for it. */
 static bool drbd_new_uuid_urgent(struct drbd_device *dev, bool even_suspended)
 {
@@ -708,7 +748,7 @@ void drbd_new_uuid_after_conn_loss(struct drbd_device *dev, bool rebooted)
 	if (!drbd_new_uuid_urgent(dev, rebooted))
 		return;
 	/* If other peers are gone too, I/O may get suspended instead. */
-	drbd_ping_peers(dev->res);
+	drbd_new_uuid_prepare(dev);
 	if (drbd_new_uuid_urgent(dev, rebooted))
 		drbd_volume_new_uuid(dev, false);
 }

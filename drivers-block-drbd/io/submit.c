@@ -1204,15 +1204,12 @@ static bool drbd_req_process_deferred(struct drbd_device *dev)
 	return true;
 }
 
-/*
- * Rotate the current UUID for a waiting bio. Ping first: peers that are lost
- * together are detected one by one, and the next loss may cost us quorum.
- */
+/* Rotate the current UUID for a waiting bio. */
 static bool drbd_new_uuid_before_io(struct drbd_device *dev, bool write)
 {
 	bool due;
 
-	if (!drbd_ping_peers(dev->res))
+	if (!drbd_new_uuid_prepare(dev))
 		return false;
 	spin_lock_irq(&dev->res->st.lock);
 	due = drbd_admission_check(dev, write) == DRBD_ADMIT_NEW_UUID;
