@@ -847,6 +847,7 @@ static const char *const resync_waits[] = {
 	[DRBD_RS_WAITING] = "conflict",
 	[DRBD_RS_SENT] = "reply",
 	[DRBD_RS_RECEIVED] = "conflict before write",
+	[DRBD_RS_COMPARING] = "disk",
 	[DRBD_RS_WRITING] = "disk",
 	[DRBD_RS_DONE] = "older",
 };

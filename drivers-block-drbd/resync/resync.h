@@ -152,6 +152,7 @@ void drbd_resync_poll_84(struct drbd_peer_device *pd);
  * @run: see drbd_rs_work()
  * @read_done: see drbd_rs_read()
  * @bio: payload, or NULL
+ * @reply: target: the received payload, while @bio has the old data
  * @bytes: size
  * @number: type of the packet that @job sends
  * @dagtag: the last write that the reply must include, or 0
@@ -192,6 +193,7 @@ struct drbd_rs {
 	void (*run)(struct drbd_rs *rs);
 	void (*read_done)(struct drbd_rs *rs);
 	struct bio *bio;
+	struct bio *reply;
 	u32 bytes;
 	u16 number;
 	u64 dagtag;
@@ -244,6 +246,7 @@ int drbd_rs_unexpected_reply(struct drbd_peer_device *pd, const char *packet,
 			     u64 sector);
 u64 drbd_rs_count_oos_bits(struct drbd_rs *rs);
 void drbd_rs_read(struct drbd_rs *rs, void (*done)(struct drbd_rs *rs));
+void drbd_rs_try_read(struct drbd_rs *rs, void (*done)(struct drbd_rs *rs));
 bool drbd_rs_submit(struct drbd_rs *rs, blk_opf_t opf, bio_end_io_t *done);
 bool drbd_rs_throttled(struct drbd_peer_device *pd);
 bool drbd_rs_check_throttle(struct drbd_peer_device *pd);
@@ -280,6 +283,7 @@ void drbd_rs_discard_old(struct drbd_peer_device *pd);
 void drbd_rs_discard_all(struct drbd_peer_device *pd);
 
 /* source.c */
+bool drbd_bio_all_zero(struct bio *bio);
 void drbd_rs_release_delayed(struct drbd_peer_device *pd);
 int drbd_source_event(struct drbd_rs *rs, enum drbd_rs_event event);
 int drbd_rs_got_request(struct drbd_connection *conn,

@@ -599,6 +599,23 @@ void drbd_rs_read(struct drbd_rs *rs, void (*done)(struct drbd_rs *rs))
 	drbd_rs_get_pages(rs, drbd_rs_read_submit);
 }
 
+static void drbd_rs_try_read_submit(struct drbd_rs *rs)
+{
+	rs->bio = drbd_payload_alloc_nowait(rs->bytes);
+	if (!rs->bio || !drbd_rs_submit(rs, REQ_OP_READ, drbd_rs_read_endio))
+		drbd_rs_read_complete(rs, true);
+}
+
+/*
+ * Like drbd_rs_read(), for a request that holds pages already. It fails rather
+ * than wait for more, and takes none from max-buffers.
+ */
+void drbd_rs_try_read(struct drbd_rs *rs, void (*done)(struct drbd_rs *rs))
+{
+	rs->read_done = done;
+	drbd_rs_work(rs, drbd_rs_try_read_submit);
+}
+
 /*
  * Apply on-io-error to a failed resync I/O. The caller holds a disk reference,
  * but not the state lock.

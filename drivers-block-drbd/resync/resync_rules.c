@@ -66,7 +66,8 @@ bool drbd_resync_both_are_source(enum drbd_repl repl, u8 told)
  * slots before it writes, and clears those for the source when the write has
  * completed. The source clears its bits for the target on the ack. An
  * interruption leaves them set on at least one side, and the next bitmap
- * exchange merges both.
+ * exchange merges both. A write that leaves the data as it is needs no bits for
+ * other nodes, unless it fails.
  *
  * Each request gets at most one reply. A failed read on the source or write on
  * the target fails it. One that cannot be served now is cancelled; the next
@@ -78,6 +79,8 @@ bool drbd_resync_both_are_source(enum drbd_repl repl, u8 told)
  * The target's ack can arrive before the source's send call has returned, so
  * the request on the source ends with whichever comes last.
  */
+
+#define RS_MARK	(DRBD_RS_SET_ALL | DRBD_RS_FORWARD_OOS)
 
 static int rs_req_finish(struct drbd_rs_request *req, int actions)
 {
@@ -120,7 +123,8 @@ static int rs_target_got_reply(struct drbd_rs_request *req,
 		return rs_req_finish(req, actions | DRBD_RS_SEND_NEG);
 	if (!target->source_stable)
 		actions |= DRBD_RS_UNSTABLE;
-	actions |= DRBD_RS_SET_ALL | DRBD_RS_FORWARD_OOS | DRBD_RS_RELOCK;
+	req->unmarked = target->compare;
+	actions |= DRBD_RS_RELOCK | (req->unmarked ? 0 : RS_MARK);
 	if (event == DRBD_RS_GOT_ZEROES)
 		actions |= DRBD_RS_MERGE;
 	return rs_req_set_state(req, DRBD_RS_RECEIVED, actions);
@@ -178,15 +182,27 @@ int drbd_rs_target_event(struct drbd_rs_request *req, enum drbd_rs_event event,
 						DRBD_RS_READ);
 		return rs_req_set_state(req, DRBD_RS_SENT, DRBD_RS_SEND);
 	}
-	if (event == DRBD_RS_FREE && req->state == DRBD_RS_RECEIVED)
+	if (event == DRBD_RS_FREE && req->state == DRBD_RS_RECEIVED) {
+		if (req->unmarked)
+			return rs_req_set_state(req, DRBD_RS_COMPARING,
+						DRBD_RS_COMPARE);
 		return rs_req_set_state(req, DRBD_RS_WRITING, DRBD_RS_WRITE);
+	}
+	if (event == DRBD_RS_UNCHANGED && req->state == DRBD_RS_COMPARING)
+		return rs_req_set_state(req, DRBD_RS_WRITING, DRBD_RS_WRITE);
+	if (event == DRBD_RS_CHANGED && req->state == DRBD_RS_COMPARING) {
+		req->unmarked = false;
+		return rs_req_set_state(req, DRBD_RS_WRITING,
+					RS_MARK | DRBD_RS_WRITE);
+	}
 	/* Ignore @overwritten: the source blocks writes here until the ack. */
 	if (event == DRBD_RS_WRITE_OK && req->state == DRBD_RS_WRITING)
 		return rs_req_finish(req, DRBD_RS_CLEAR | DRBD_RS_SEND_ACK |
 				     DRBD_RS_PROGRESS);
 	if (event == DRBD_RS_WRITE_FAILED && req->state == DRBD_RS_WRITING)
 		return rs_req_finish(req, DRBD_RS_SET | DRBD_RS_FAILED |
-				     DRBD_RS_SEND_NEG);
+				     DRBD_RS_SEND_NEG |
+				     (req->unmarked ? RS_MARK : 0));
 	WARN_ON_ONCE(1);
 	return 0;
 }

@@ -47,6 +47,7 @@ enum drbd_rs_action {
 	DRBD_RS_SEND_SAME = BIT(23),	/* P_RS_IS_IN_SYNC */
 	DRBD_RS_PROGRESS = BIT(24),	/* note it for P_PEERS_IN_SYNC */
 	DRBD_RS_RELEASE = BIT(25),	/* release interval and request */
+	DRBD_RS_COMPARE = BIT(26),	/* compare the reply with our block */
 };
 
 /* Life cycle of a resync request */
@@ -56,6 +57,7 @@ enum drbd_rs_state {
 	DRBD_RS_WAITING,	/* waits for conflicting requests */
 	DRBD_RS_SENT, /* target: waits for the reply; source: for the ack */
 	DRBD_RS_RECEIVED,	/* target: waits until it may be written */
+	DRBD_RS_COMPARING,	/* target: the old data is being read */
 	DRBD_RS_WRITING,	/* target: being written */
 	DRBD_RS_DONE,		/* released */
 };
@@ -76,6 +78,8 @@ enum drbd_rs_event {
 	DRBD_RS_GOT_CANCEL,	/* target: P_RS_CANCEL */
 	DRBD_RS_GOT_AHEAD,	/* target: P_RS_CANCEL_AHEAD */
 	DRBD_RS_GOT_ACK,	/* source: P_RS_WRITE_ACK */
+	DRBD_RS_UNCHANGED,	/* target: the reply equals the old data */
+	DRBD_RS_CHANGED,	/* target: it does not, or that is unknown */
 	DRBD_RS_WRITE_OK,	/* target: it was written */
 	DRBD_RS_WRITE_FAILED,	/* target: writing failed */
 	DRBD_RS_SEND_DONE,	/* source: the send call has returned */
@@ -91,6 +95,7 @@ struct drbd_rs_request {
 	bool unacked;			/* source: the ack is outstanding */
 	bool lost; /* target: the connection was lost during disk I/O */
 	bool overwritten; /* target: P_OUT_OF_SYNC came for its range */
+	bool unmarked; /* target: has data, but has set no bits for others */
 };
 
 /* Context of an event on the sync target */
@@ -100,6 +105,7 @@ struct drbd_rs_target {
 	bool dagtags;	/* the request can name a dagtag to wait for */
 	bool al_active;	/* an activity log extent of the range is active */
 	bool source_stable;
+	bool compare;	/* only set bits for other nodes if the data changes */
 };
 
 /* Context of an event on the sync source */

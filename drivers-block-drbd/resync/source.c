@@ -96,7 +96,7 @@ static void drbd_rs_source_read_endio(struct bio *bio)
 	drbd_put_ldev(dev);
 }
 
-static bool drbd_bio_all_zero(struct bio *bio)
+bool drbd_bio_all_zero(struct bio *bio)
 {
 	struct bvec_iter iter;
 	struct bio_vec bv;

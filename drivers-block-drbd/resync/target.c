@@ -28,6 +28,39 @@ static bool drbd_rs_dagtag_suffices(struct drbd_rs *rs)
 	       hweight64(drbd_rs_writers(rs)) <= 1;
 }
 
+/*
+ * A resync within one generation mostly brings data that the disk has already.
+ * If it set bits for third nodes all the same, each of them would be resynced
+ * in turn, and pass those blocks on again. So read the old data first, unless
+ * the bits are set anyway, and there is no target to send P_OUT_OF_SYNC to.
+ *
+ * Not while the source is or follows a Primary. That may change a block and
+ * change it back, and a third node can have the version from in between.
+ */
+static bool drbd_rs_should_compare(struct drbd_rs *rs)
+{
+	struct drbd_peer_device *pd = rs->pd;
+	struct drbd_device *dev = pd->dev;
+	int node;
+
+	if (pd->resync.csums || !pd->uuids_valid ||
+	    !(pd->uuids.flags & DRBD_UUID_FLAG_STABLE) ||
+	    pd->state.role != DRBD_ROLE_SECONDARY ||
+	    !drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.current_uuid))
+		return false;
+	for (node = 0; node < DRBD_NODES; node++) {
+		struct drbd_peer_device *other = drbd_device_peer(dev, node);
+
+		if (!other || other == pd ||
+		    dev->uuids.slots[node].bitmap_index < 0)
+			continue;
+		if (drbd_peer_is_sync_target(other) ||
+		    !drbd_oos_test_range(dev, node, rs->iv.first, rs->bytes))
+			return true;
+	}
+	return false;
+}
+
 static struct drbd_rs_target drbd_target_context(struct drbd_rs *rs)
 {
 	struct drbd_peer_device *pd = rs->pd;
@@ -42,6 +75,8 @@ static struct drbd_rs_target drbd_target_context(struct drbd_rs *rs)
 			     !drbd_rs_writes_at_rest(rs),
 		.source_stable = pd->uuids_valid &&
 				 pd->uuids.flags & DRBD_UUID_FLAG_STABLE,
+		.compare = rs->r.state == DRBD_RS_SENT &&
+			   drbd_rs_should_compare(rs),
 	};
 }
 
@@ -156,6 +191,29 @@ static void drbd_rs_target_send(struct drbd_rs *rs)
 			      DRBD_INTERVAL_READY_TO_SEND);
 	drbd_rs_set_pending(rs, true);
 	drbd_rs_queue_send(rs, drbd_rs_send_request);
+}
+
+static void drbd_rs_target_compare_done(struct drbd_rs *rs)
+{
+	struct drbd_states *st = &rs->pd->dev->res->st;
+	struct bio *old = rs->bio;
+	bool same = !rs->failed &&
+		    (rs->zeroes ? drbd_bio_all_zero(old) :
+		     drbd_payload_equal(old, rs->reply, rs->bytes));
+
+	if (old)
+		drbd_payload_free(old);
+	guard(spinlock_irq)(&st->lock);
+	rs->bio = rs->reply;
+	drbd_target_event(rs, same ? DRBD_RS_UNCHANGED : DRBD_RS_CHANGED);
+	drbd_rs_put(rs);
+}
+
+static void drbd_rs_target_compare(struct drbd_rs *rs)
+{
+	drbd_interval_advance(rs->pd->dev, &rs->iv, DRBD_INTERVAL_SUBMITTED);
+	rs->reply = rs->bio;
+	drbd_rs_try_read(rs, drbd_rs_target_compare_done);
 }
 
 static void drbd_rs_target_write_complete(struct drbd_rs *rs, bool ok)
@@ -456,6 +514,8 @@ static void drbd_rs_target_run_actions(struct drbd_rs *rs, int actions)
 		drbd_rs_target_send(rs);
 	else if (actions & DRBD_RS_RELOCK)
 		drbd_rs_target_relock(rs);
+	else if (actions & DRBD_RS_COMPARE)
+		drbd_rs_target_compare(rs);
 	else if (actions & DRBD_RS_WRITE)
 		drbd_rs_target_write(rs);
 	if (actions & DRBD_RS_RELEASE)
