@@ -124,6 +124,7 @@ static void finish_unconfirmed_test(struct kunit *test)
 		f->view[1].current_uuid = C;
 		f->view[1].bitmap[3] = behind ? T : 0;
 		drbd_uuid_start_target(&f->ids, &f->env, 1, 5, 0);
+		KUNIT_EXPECT_EQ(test, drbd_uuid_unconfirmed_peers(&f->ids), behind ? 0 : BIT(2));
 		drbd_uuid_resync_finished(&f->ids, &f->env, 1, C, 5);
 		KUNIT_EXPECT_EQ(test, f->ids.slots[2].uuid, 0);
 		KUNIT_EXPECT_EQ(test, f->ids.slots[2].confirmed, behind ? 0 : T);

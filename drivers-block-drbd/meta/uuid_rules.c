@@ -330,25 +330,10 @@ static bool uuid_peer_left_behind(const struct drbd_uuid_peer *peer,
 	return peer->disk <= DRBD_D_UNKNOWN && peer->disk != DRBD_D_NEGOTIATING;
 }
 
-/**
- * drbd_uuid_save_in_slots() - save the current UUID for nodes left behind
- * @ids: the UUID set
- * @env: peer states
- * @weak: nodes that do not get the Primary's writes
- * @dagtag: dagtag of the resource
- * @fresh: a random UUID, used if the current one is unset
- *
- * Slots with an older UUID keep it, since their bitmaps started with it.
- * Unconfigured node ids get one too, so that a node that joins later with the
- * day-0 data is recognized; they only count if a bitmap slot tracks them. A
- * slot that differs only in DRBD_UUID_PRIMARY is kept too, because the
- * after-sb-0pri policies read from that bit which role this node had.
- *
- * Return: mask of the nodes that are left behind and count.
- */
-u64 drbd_uuid_save_in_slots(struct drbd_uuids *ids,
-			    const struct drbd_uuid_env *env, u64 weak,
-			    u64 dagtag, u64 fresh)
+/* Like drbd_uuid_save_in_slots(), but leave the slots in @keep alone. */
+static u64 uuid_save_in_slots(struct drbd_uuids *ids,
+			      const struct drbd_uuid_env *env, u64 weak,
+			      u64 keep, u64 dagtag, u64 fresh)
 {
 	u64 prev = drbd_uuid_unset(ids->current_uuid) ? fresh :
 							ids->current_uuid;
@@ -361,7 +346,8 @@ u64 drbd_uuid_save_in_slots(struct drbd_uuids *ids,
 		const struct drbd_uuid_peer *peer = &env->peer[n];
 		u64 fallback = drbd_uuid_fallback(slot);
 
-		if (n == ids->self || (slot->uuid && slot->uuid != prev))
+		if (n == ids->self || keep & drbd_node_mask(n) ||
+		    (slot->uuid && slot->uuid != prev))
 			continue;
 		if (peer->configured) {
 			if (!uuid_peer_left_behind(peer, slot,
@@ -382,6 +368,29 @@ u64 drbd_uuid_save_in_slots(struct drbd_uuids *ids,
 			slot->uuid |= DRBD_UUID_PRIMARY;
 	}
 	return behind;
+}
+
+/**
+ * drbd_uuid_save_in_slots() - save the current UUID for nodes left behind
+ * @ids: the UUID set
+ * @env: peer states
+ * @weak: nodes that do not get the Primary's writes
+ * @dagtag: dagtag of the resource
+ * @fresh: a random UUID, used if the current one is unset
+ *
+ * Slots with an older UUID keep it, since their bitmaps started with it.
+ * Unconfigured node ids get one too, so that a node that joins later with the
+ * day-0 data is recognized; they only count if a bitmap slot tracks them. A
+ * slot that differs only in DRBD_UUID_PRIMARY is kept too, because the
+ * after-sb-0pri policies read from that bit which role this node had.
+ *
+ * Return: mask of the nodes that are left behind and count.
+ */
+u64 drbd_uuid_save_in_slots(struct drbd_uuids *ids,
+			    const struct drbd_uuid_env *env, u64 weak,
+			    u64 dagtag, u64 fresh)
+{
+	return uuid_save_in_slots(ids, env, weak, 0, dagtag, fresh);
 }
 
 /*
@@ -634,9 +643,37 @@ bool drbd_uuid_rotate_by_admin(struct drbd_uuids *ids,
 }
 
 /*
+ * May a sync target still assume that peers have yet to confirm its UUID? The
+ * source may have got confirmations that it has missed. That is harmless if no
+ * disk has an older generation, from which such a peer could be replaced.
+ */
+bool drbd_uuid_keeps_unconfirmed(const struct drbd_uuids *ids,
+				 const struct drbd_uuid_env *env,
+				 const struct drbd_peer_uuids *view)
+{
+	u64 disks = drbd_uuid_other_disks(ids, env);
+	u64 uuid = ids->current_uuid;
+	int n;
+
+	/* The start of a resync sets the slots of absent peers to @uuid. */
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (!(disks & drbd_node_mask(n)))
+			continue;
+		if (!drbd_uuid_equal(ids->slots[n].uuid ?: uuid, uuid) ||
+		    !drbd_uuid_equal(view->bitmap[n] ?: uuid, uuid))
+			return false;
+	}
+	return drbd_uuid_equal(view->current_uuid, uuid);
+}
+
+/*
  * This node becomes sync target of @source, running or paused. A disk without
  * data adopts the source's bitmap UUID for it, so that an interrupted initial
  * resync can be resumed. Other nodes are left behind once data arrives.
+ *
+ * The superblock only has room for the last confirmed UUID in an empty slot. So
+ * if the resync keeps that record, leave those slots empty. After a restart,
+ * the Inconsistent disk could not give up an unused generation otherwise.
  */
 void drbd_uuid_start_target(struct drbd_uuids *ids,
 			    const struct drbd_uuid_env *env, int source,
@@ -645,6 +682,7 @@ void drbd_uuid_start_target(struct drbd_uuids *ids,
 	const struct drbd_peer_uuids *view = env->peer[source].uuids;
 	u64 mine = view->bitmap[ids->self];
 	u64 exposed = ids->exposed;
+	u64 keep = 0;
 	int n;
 
 	/* If the source is in its own initial resync, @mine is only random. */
@@ -667,7 +705,9 @@ void drbd_uuid_start_target(struct drbd_uuids *ids,
 						   dagtag);
 		}
 	}
-	drbd_uuid_save_in_slots(ids, env, 0, dagtag, fresh);
+	if (drbd_uuid_keeps_unconfirmed(ids, env, view))
+		keep = drbd_uuid_unconfirmed_peers(ids);
+	uuid_save_in_slots(ids, env, 0, keep, dagtag, fresh);
 }
 
 /*

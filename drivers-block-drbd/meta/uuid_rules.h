@@ -143,6 +143,9 @@ bool drbd_uuid_rotate(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 bool drbd_uuid_rotate_by_admin(struct drbd_uuids *ids,
 			       const struct drbd_uuid_env *env, u64 dagtag,
 			       const u64 random[2]);
+bool drbd_uuid_keeps_unconfirmed(const struct drbd_uuids *ids,
+				 const struct drbd_uuid_env *env,
+				 const struct drbd_peer_uuids *view);
 void drbd_uuid_start_target(struct drbd_uuids *ids,
 			    const struct drbd_uuid_env *env, int source,
 			    u64 dagtag, u64 fresh);

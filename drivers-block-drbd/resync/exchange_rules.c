@@ -482,30 +482,6 @@ static void anticipate_bitmap_uuids(const struct drbd_uuid_env *env,
 	}
 }
 
-/*
- * May a sync target still assume that peers have yet to confirm its UUID? The
- * source may have got confirmations that it has missed. That is harmless if no
- * disk has an older generation, from which such a peer could be replaced.
- */
-static bool keeps_unconfirmed(const struct drbd_uuids *ids,
-			      const struct drbd_uuid_env *env,
-			      const struct drbd_peer_uuids *view)
-{
-	u64 disks = drbd_uuid_other_disks(ids, env);
-	u64 uuid = ids->current_uuid;
-	int n;
-
-	/* The start of a resync sets the slots of absent peers to @uuid. */
-	for (n = 0; n < DRBD_NODES; n++) {
-		if (!(disks & drbd_node_mask(n)))
-			continue;
-		if (!drbd_uuid_equal(ids->slots[n].uuid ?: uuid, uuid) ||
-		    !drbd_uuid_equal(view->bitmap[n] ?: uuid, uuid))
-			return false;
-	}
-	return drbd_uuid_equal(view->current_uuid, uuid);
-}
-
 /**
  * drbd_uuid_resync_finished() - adopt the source's UUIDs after a resync
  * @ids: the UUID set
@@ -528,7 +504,7 @@ u64 drbd_uuid_resync_finished(struct drbd_uuids *ids,
 	u64 outdated = 0;
 	u64 old = ids->current_uuid;
 	bool same = drbd_uuid_equal(start, view->current_uuid);
-	bool keep = keeps_unconfirmed(ids, env, view);
+	bool keep = drbd_uuid_keeps_unconfirmed(ids, env, view);
 	int n;
 
 	anticipate_bitmap_uuids(env, view);
