@@ -925,6 +925,7 @@ bool judge_must_demote(const struct node *n)
 {
 	bool decided = world.res_opts.quorum || world.net_conf.fencing_policy == DRBD_FENCING_RESOURCE_AND_STONITH;
 	u32 refused = n->view.standalone;
+	u64 sectors;
 
 	if (refuses_crashed_primary(n))
 		return true;
@@ -937,6 +938,11 @@ bool judge_must_demote(const struct node *n)
 	/* With retry-connect, @n refuses the crashed Primary again and again instead of going StandAlone. */
 	if (world.net_conf.rr_conflict == DRBD_ASB_RETRY_CONNECT)
 		refused |= unsent_uuid & n->peers & ~n->view.connected;
+	/* So it does if that disk is Outdated, and has no marked blocks that would make rr-conflict apply. */
+	for_each_id(peer, unsent_uuid & n->peers & ~n->view.connected)
+		for_each_volume(v)
+			if (world.node[peer]->view.vol[v].disk == DRBD_D_OUTDATED && !node_out_of_sync(world.node[peer], v, n->id, &sectors))
+				refused |= 1U << peer;
 	for_each_id(peer, refused)
 		for_each_volume(v)
 			if (!n->life->used[v] && good(n, v) &&
