@@ -96,12 +96,26 @@ static bool drbd_peer_is_blank(struct drbd_device *dev, int node,
 	       pd && drbd_uuid_unset(pd->uuids.current_uuid);
 }
 
+/*
+ * Would the attaching disk be at least Consistent if no peer were connected?
+ * The comparison may outdate it, just as a later connect could.
+ */
+static bool drbd_attaches_good_disk(struct drbd_device *dev, unsigned int d)
+{
+	const struct drbd_state_vector *s = &dev->res->st.s;
+
+	return s->dev[d].old.disk == DRBD_D_NEGOTIATING &&
+	       drbd_state_disk_from_md(s, d) >= DRBD_D_CONSISTENT &&
+	       !drbd_uuid_is_behind(&dev->uuids, dev->uuids.exposed);
+}
+
 /* Track in @dev->rivals which nodes have a disk that could get newer data. */
 static void drbd_update_rivals(struct drbd_device *dev, unsigned int d)
 {
 	struct drbd_states *st = &dev->res->st;
 	const struct drbd_state_dev *sd = &st->s.dev[d];
-	bool good = sd->old.disk >= DRBD_D_CONSISTENT;
+	bool attaches = drbd_attaches_good_disk(dev, d);
+	bool good = attaches || sd->old.disk >= DRBD_D_CONSISTENT;
 	int node;
 
 	dev->last_good = good ? 0 : dev->last_good ?: dev->uuids.current_uuid;
@@ -125,7 +139,7 @@ static void drbd_update_rivals(struct drbd_device *dev, unsigned int d)
 			dev->rivals |= drbd_node_mask(node);
 		if (!sp || !drbd_peer_is_blank(dev, node, &sp->old))
 			dev->blank &= ~drbd_node_mask(node);
-		else if (good)
+		else if (good && !attaches)
 			dev->blank |= drbd_node_mask(node);
 		if (!good)
 			drbd_note_unused_next(dev, node);
