@@ -272,8 +272,12 @@ static void drbd_barrier_ack_apply(struct drbd_connection *conn,
 		if (stored && req->r.size)
 			dev->flushed_to[peer] = req->dagtag;
 		drbd_req_event(req, DRBD_REQ_EV_BARRIER_ACK, peer, false);
-		/* The peer may have no disk for the other volumes. */
+		/*
+		 * The peer may have no disk for the other volumes. A sync
+		 * target stores writes without adopting their UUID.
+		 */
 		if (stored && dev->exposed.unacked &&
+		    !(drbd_io_state(dev)->stale & drbd_node_mask(peer)) &&
 		    drbd_epoch_reached(check->epoch, dev->exposed.epoch))
 			drbd_exposed_mark_used(&dev->exposed);
 	}
