@@ -540,6 +540,8 @@ static void expire_excuses(void)
 		for_each_member(n)
 			n->vol[v].behind = n->vol[v].catching_up = false;
 	}
+	for_each_member(n)
+		n->life->unconfirmed = 0;
 	new_generation_lost = false;
 	unsent_uuid = 0;
 	unguarded = NULL;
@@ -571,6 +573,7 @@ void judge_observe(void)
 			n->life->tenure++;
 			n->life->tenure_start = moment();
 			n->life->failed = n->life->overtaken = n->life->succeeded = false;
+			n->life->unconfirmed = 0;
 			memset(n->life->used, 0, sizeof(n->life->used));
 			world.count[N_PROMOTIONS] += n->view.primary;
 		}
@@ -789,6 +792,15 @@ void judge_link_fails(int a, int b)
 	}
 }
 
+/* With protocol A, a peer "may lack" each write that is pending, or @unconfirmed by a barrier ack, when its connection ends. */
+void judge_link_closed(struct life *life, int peer, u64 since, bool unconfirmed)
+{
+	for_each_io(w)
+		unconfirmed |= w->life == life && w->kind != IO_READ && w->kind != IO_FLUSH && !w->end && w->start > since &&
+			       w->offered & 1U << peer;
+	life->unconfirmed |= unconfirmed ? 1U << peer : 0;
+}
+
 /* An 8.4 peer may have agreed before the link failed; see "Peers that run DRBD 8.4" in guarantees.rst. */
 void judge_detach_ended(struct node *n, int vol)
 {
@@ -907,6 +919,8 @@ static bool is_ahead_of_all_disks(const struct node *n, int vol)
 
 	if (PROTOCOL != DRBD_PROTOCOL_A || !n->view.primary || good_disks_of(n, vol))
 		return false;
+	if (n->life->unconfirmed & ~n->view.connected)
+		return true;
 	for_each_io(w)
 		if (w->life == n->life && w->vol == vol && (w->excuse || w->in_doubt))
 			return true;

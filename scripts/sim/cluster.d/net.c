@@ -19,6 +19,7 @@ struct chunk {
 	int mutated;		/* the counter for the packet with which it begins, or 0 */
 	int burst;		/* so many forged packets follow that of @head */
 	struct drbd_wire_header head;
+	u32 confirms;		/* the writes that its barrier acks cover */
 	size_t len, used;	/* no length: the end of the stream */
 	u8 data[];
 };
@@ -46,6 +47,7 @@ struct socket_end {
 	struct endpoint *owner;	/* NULL once closed */
 	struct pipe out[DRBD_STREAMS];
 	u64 since, usable_at;
+	u32 unconfirmed;	/* writes sent, less those whose barrier ack was read */
 	bool started, delivering, reset, told;
 };
 
@@ -156,6 +158,7 @@ static size_t pipe_read(struct pipe *p, struct iov_iter *to)
 			p->unread += c->len;
 			p->queued += c->len;
 		} else if (c->used == c->len) {
+			p->to->unconfirmed -= c->confirms;
 			list_del(&c->list);
 			free(c);
 		}
@@ -469,6 +472,9 @@ static int chunk_inspect(struct pipe *p, struct chunk *c)
 		}
 		if (head.number == DRBD_P_RS_DATA_REPLY && head.vnr <= 0)
 			p->to->life->resynced += head.len >> SECTOR_SHIFT;
+		p->from->unconfirmed += head.number == DRBD_P_DATA || head.number == DRBD_P_TRIM || head.number == DRBD_P_ZEROES;
+		if (head.number == DRBD_P_BARRIER_ACK && at + size + 8 <= c->len)
+			c->confirms += get_unaligned_be32(c->data + at + size + 4);
 		packet_check_role(p, &head, c->data + at + size, end);
 		packet_check_uuids(p, &head, c->data + at + size, end);
 		packet_check_flush(p, &head, c->data + at + size, end);
@@ -633,6 +639,7 @@ static void net_close(struct drbd_transport *t, long linger)
 		return;
 	drbd_transport_send_begin(t, DRBD_DATA_STREAM);
 	drbd_transport_send_begin(t, DRBD_CONTROL_STREAM);
+	judge_link_closed(e->life, e->peer, end->since, end->unconfirmed);
 	e->end = NULL;
 	end->owner = NULL;
 	end->usable_at = U64_MAX;

@@ -146,6 +146,7 @@ struct life {
 	bool overtaken;			/* diskless or Inconsistent, and a Primary that it could not see was used, in this tenure */
 	bool succeeded;			/* another Primary has had a request, completed or not, in this tenure */
 	bool used[VOLUMES];		/* in this tenure */
+	u32 unconfirmed;		/* peers whose connection has ended before the barrier ack of a write, in this tenure */
 	unsigned long changes_at_ack[VOLUMES];	/* the state in which the last write completed */
 };
 
@@ -405,6 +406,7 @@ bool judge_set_aside(struct node *n, int vol);
 void judge_state_change(struct node *n, const struct drbd_state_vector *s);
 void judge_invalidated_peer(struct node *n, int vol, int peer);
 void judge_link_fails(int a, int b);
+void judge_link_closed(struct life *life, int peer, u64 since, bool unconfirmed);
 void judge_detach_ended(struct node *n, int vol);
 void judge_split_brain(struct node *n, int peer, bool by_policy);
 bool judge_is_stale(const struct node *n);
