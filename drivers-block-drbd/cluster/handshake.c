@@ -641,6 +641,25 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 }
 
 /*
+ * Two disks with protocol A cannot tell which has more writes once one has
+ * restarted. So a lagging disk may have overwritten that of @pd in our absence.
+ */
+static bool drbd_lag_may_have_spread(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	int n;
+
+	if (pd->conn->conf.wire_protocol != DRBD_PROTOCOL_A)
+		return false;
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (dev->lagged[n] &&
+		    drbd_uuid_equal(dev->lagged[n], dev->uuids.exposed))
+			return true;
+	}
+	return false;
+}
+
+/*
  * A Primary without a good disk must not use one that lacks completed writes.
  * Wait until another disk has outdated that one, or for the demotion.
  */
@@ -661,7 +680,10 @@ noinline_for_stack bool drbd_peer_lagged(struct drbd_peer_device *pd)
 		*lagged = 0;
 		dev->unflushed[pd->conn->node_id] = 0;
 	}
-	if (env.disk >= DRBD_D_OUTDATED || !pd->uuids_valid)
+	if (env.disk > DRBD_D_OUTDATED || !pd->uuids_valid)
+		return false;
+	/* Our Outdated disk would become the target of a better one. */
+	if (env.disk == DRBD_D_OUTDATED && pd->state.disk <= DRBD_D_OUTDATED)
 		return false;
 	if (drbd_peer_lost_cache(pd)) {
 		/* Remember that there is a better disk, as we may lose that. */
@@ -670,6 +692,9 @@ noinline_for_stack bool drbd_peer_lagged(struct drbd_peer_device *pd)
 		else if (drbd_flushed_disk_absent(dev, pd->conn->node_id))
 			return pd->state.disk >= DRBD_D_OUTDATED;
 	}
+	if (env.role == DRBD_ROLE_PRIMARY && !drbd_uuid_data_accessible(&env) &&
+	    drbd_lag_may_have_spread(pd))
+		*lagged = dev->uuids.exposed;
 	if (!*lagged || !drbd_uuid_equal(*lagged, dev->uuids.exposed) ||
 	    !drbd_uuid_equal(*lagged, pd->uuids.current_uuid))
 		return false;

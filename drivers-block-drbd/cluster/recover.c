@@ -373,6 +373,21 @@ static noinline_for_stack bool drbd_recovery_due(struct drbd_device *dev)
 }
 
 /*
+ * No write has completed between the exposed generation and @uuid, so a peer
+ * that lags in one does in both. Call before exposing @uuid.
+ */
+static void drbd_move_lagged(struct drbd_device *dev, u64 uuid)
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (dev->lagged[n] &&
+		    drbd_uuid_equal(dev->lagged[n], dev->uuids.exposed))
+			dev->lagged[n] = uuid;
+	}
+}
+
+/*
  * Expose the older @uuid. If the detached disk of a Primary has an unused
  * generation, it has to go back too, or the next one would diverge from it; see
  * drbd_attach_revert_uuid().
@@ -392,6 +407,7 @@ void drbd_exposed_go_back(struct drbd_device *dev, u64 uuid)
 		sd->old.want_new_uuid = true;
 		sd->new.want_new_uuid = true;
 	}
+	drbd_move_lagged(dev, uuid);
 	drbd_diskless_revert(ids, &dev->exposed, uuid, role);
 }
 
@@ -412,6 +428,7 @@ bool drbd_exposed_resume(struct drbd_peer_device *pd)
 		    !drbd_diskless_may_resume(&dev->uuids, &pd->uuids,
 					      &dev->exposed))
 			return false;
+		drbd_move_lagged(dev, pd->uuids.current_uuid);
 		drbd_uuid_set_exposed(&dev->uuids, pd->uuids.current_uuid,
 				      DRBD_ROLE_PRIMARY);
 		dev->exposed.unused = dev->uuids.exposed;

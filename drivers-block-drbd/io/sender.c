@@ -1029,13 +1029,15 @@ static void drbd_note_flushed(struct drbd_resource *res, int node)
 	}
 }
 
-/* With protocol A, the lost @node may lack writes that another peer acks. */
+/*
+ * With protocol A, the lost @node may lack any write before its barrier ack,
+ * and those cannot be resent.
+ */
 static void drbd_note_lagging_peer(struct drbd_resource *res, int node)
 {
-	const u16 acks = DRBD_REQ_EXP_RECV_ACK | DRBD_REQ_EXP_WRITE_ACK;
-	const u16 mask = acks | DRBD_REQ_EXP_BARRIER_ACK | DRBD_REQ_NET_DONE;
+	const u16 mask = DRBD_REQ_EXP_RECV_ACK | DRBD_REQ_EXP_WRITE_ACK |
+			 DRBD_REQ_EXP_BARRIER_ACK | DRBD_REQ_NET_DONE;
 	struct drbd_req *req;
-	int other;
 
 	list_for_each_entry(req, &res->writes, writes) {
 		struct drbd_device *dev = req->dev;
@@ -1043,10 +1045,14 @@ static void drbd_note_lagging_peer(struct drbd_resource *res, int node)
 
 		if (!pd || (req->r.net[node] & mask) != DRBD_REQ_EXP_BARRIER_ACK)
 			continue;
-		drbd_request_for_each_peer(&req->r, other) {
-			if (req->r.net[other] & acks)
-				dev->lagged[node] = pd->uuids.current_uuid;
-		}
+		/* Keep what drbd_note_copies() has set for another peer. */
+		if (drbd_uuid_equal(dev->lagged[node], dev->uuids.exposed))
+			continue;
+		/* It may have got our UUID without having confirmed that. */
+		if (req->uuid && drbd_uuid_equal(req->uuid, dev->uuids.exposed))
+			dev->lagged[node] = req->uuid;
+		else
+			dev->lagged[node] = pd->uuids.current_uuid;
 	}
 }
 
@@ -1105,8 +1111,9 @@ bool drbd_peer_data_is_new(struct drbd_peer_device *pd, enum drbd_disk last)
 		return false;
 	guard(spinlock_irq)(&st->lock);
 	d = drbd_states_dev(st, dev->volume);
-	return (dev->copies | dev->cache_lost) & peer && d >= 0 &&
-	       !drbd_state_has_good_data(&st->s, d, DRBD_OLD);
+	return ((dev->copies | dev->cache_lost) & peer ||
+		pd->conn->conf.wire_protocol == DRBD_PROTOCOL_A) &&
+	       d >= 0 && !drbd_state_has_good_data(&st->s, d, DRBD_OLD);
 }
 
 /* Check all volumes, or two peers could each be refused for the other. */
