@@ -236,13 +236,21 @@ static void track_who_is_behind(int vol)
 static void excuse(struct io *w, const char *why)
 {
 	say(1, "judge: %s may be lost: %s", io_text(w), why);
+	world.count[N_EXCUSED] += !w->excuse;
 	w->excuse = why;
-	world.count[N_EXCUSED]++;
 }
 
 static bool writer_gone(const struct io *w)
 {
 	return w->life->dead || w->life->tenure != w->tenure;
+}
+
+static const char not_received[] = "the protocol is not C, and a peer did not get it";
+
+/* "Recovery": the others may go on without such a write, but its writer does not go back to older data. */
+static bool binds_writer(const struct io *w)
+{
+	return w->excuse == not_received && !writer_gone(w);
 }
 
 static bool writer_replaced(const struct io *w)
@@ -286,15 +294,42 @@ static bool never_arrived(const struct io *w)
 	return false;
 }
 
-/* With protocol A, the last UpToDate disks of a Primary without a good one may fail before they have stored a write. */
+/* With protocols A and B, the last UpToDate disk of a Primary without a good one may fail before it has stored a write. */
 static bool failed_before_stored(const struct io *w)
 {
-	if (PROTOCOL != DRBD_PROTOCOL_A || w->offered & ID(w->life->node) || !w->expected || w->expected & ~w->failing)
+	const struct node *writer = w->life->node;
+	bool all = w->expected && !(w->offered & ID(writer));
+
+	if (PROTOCOL == DRBD_PROTOCOL_C)
 		return false;
-	for_each_id(id, w->expected)
-		if (world.node[id]->view.vol[w->vol].disk > DRBD_D_FAILED || has(world.node[id], w))
-			return false;
-	return true;
+	for_each_id(id, w->expected) {
+		const struct node *n = world.node[id];
+		bool failed = n->view.vol[w->vol].disk <= DRBD_D_FAILED && !has(n, w);
+
+		if (failed && n->life && (w->failing & ID(n) || n->vol[w->vol].hit > w->start) && !writer_gone(w) &&
+		    replicates_to(writer, w->vol, id) && !good_disks_of(writer, w->vol) &&
+		    link_conf(writer->id, id).wire_protocol != DRBD_PROTOCOL_C)
+			return true;
+		all &= failed && w->failing & ID(n);
+	}
+	return all && PROTOCOL == DRBD_PROTOCOL_A;
+}
+
+/* With protocol B, a Primary that has lost all good disks may go on with one that has crashed or failed before it stored a write. */
+static bool may_return_without(const struct io *w)
+{
+	const struct node *writer = w->life->node;
+
+	if (PROTOCOL != DRBD_PROTOCOL_B || writer_gone(w) || good_disks_of(writer, w->vol))
+		return false;
+	if (binds_writer(w))
+		return true;
+	/* It has acknowledged the write, but was lost before that completed. */
+	for_each_id(id, w->offered & ~w->expected & ~ID(writer))
+		if (world.node[id]->vol[w->vol].hit > w->start && !has(world.node[id], w) &&
+		    drbd_uuid_equal(disk_current_uuid(world.node[id], w->vol), uuids_of(writer, w->vol)->exposed))
+			return true;
+	return false;
 }
 
 static bool is_target(enum drbd_repl repl)
@@ -307,15 +342,18 @@ static void find_excuses(bool power_failure)
 	for_each_io(w) {
 		bool reachable = false;
 
-		if (!must_survive(w))
-			continue;
-		if (PROTOCOL != DRBD_PROTOCOL_C && never_arrived(w)) {
-			excuse(w, "the protocol is not C, and a peer did not get it");
+		if (must_survive(w) && PROTOCOL != DRBD_PROTOCOL_C && never_arrived(w)) {
+			excuse(w, not_received);
 			diverged[w->vol] |= !guarded();
+		}
+		if (!must_survive(w) && !binds_writer(w))
+			continue;
+		if (may_return_without(w)) {
+			excuse(w, "the protocol is B, a peer did not store it, and the Primary has no good disk left");
 			continue;
 		}
 		if (failed_before_stored(w)) {
-			excuse(w, "the protocol is A, and the last good disk below the Primary failed before it stored it");
+			excuse(w, "the protocol is not C, and the last good disk below the Primary failed before it stored it");
 			continue;
 		}
 		/* A resync from such a disk passes the loss on. */
@@ -666,7 +704,7 @@ void judge_power_off(struct node *n)
 
 	judge_observe();
 	for_each_io(io) {
-		had[io->id] = n->cache && io->kind != IO_READ && (!io->end || must_survive(io)) && has(n, io);
+		had[io->id] = n->cache && io->kind != IO_READ && (!io->end || must_survive(io) || binds_writer(io)) && has(n, io);
 		if (io->life != n->life || io->end)
 			continue;
 		io->end = moment();
@@ -1189,7 +1227,7 @@ static void check_read(struct io *read, const u8 *data)
 		if (stamp_of(data + (at - read->sector) * SECTOR_SIZE, at) == STAMP_GARBAGE && !may_be_garbage(read, at))
 			failure("read returns garbage", "%s in sector %llu", io_text(read), at);
 	for_each_io(w) {
-		if (!must_survive(w) || w->vol != read->vol || !precedes(w, read))
+		if (!(must_survive(w) || (binds_writer(w) && w->life == read->life)) || w->vol != read->vol || !precedes(w, read))
 			continue;
 		for (u64 at = max(w->sector, read->sector); covers(w, w->vol, at) && covers(read, w->vol, at); at++) {
 			u32 stamp = stamp_of(data + (at - read->sector) * SECTOR_SIZE, at);
