@@ -4,7 +4,7 @@
  *
  * Each node is a resource of the one driver instance. plan.c draws a schedule as text, steps.c carries it out, node.c
  * is the administrator, net.c and disk.c are the hardware, app.c is the application, rest.c knows when all is done, and
- * judge.c what was promised.
+ * judge.c what was promised, and remedy.c when the operator has to step in.
  *
  * Threads only switch inside calls of the kernel, so the state of the world needs no locks.
  */
@@ -410,11 +410,13 @@ void judge_link_closed(struct life *life, int peer, u64 since, bool unconfirmed)
 void judge_detach_ended(struct node *n, int vol);
 void judge_split_brain(struct node *n, int peer, bool by_policy);
 bool judge_is_stale(const struct node *n);
-bool judge_must_demote(const struct node *n);
-bool judge_failed_last(const struct node *n);
 void judge_force(struct node *n);
-bool judge_needs_force(void);
 void judge_wait_for_backlog(void);
 bool judge_at_rest(struct repair *repair);
+
+/* remedy.c */
+bool judge_must_demote(const struct node *n);
+bool judge_failed_last(const struct node *n);
+bool judge_needs_force(void);
 
 #endif
