@@ -769,6 +769,7 @@ bool drbd_ping_weak_voters(struct drbd_peer_device *pd, u64 weak)
  */
 bool drbd_must_meet_disk_first(struct drbd_peer_device *pd)
 {
+	bool async = pd->conn->conf.wire_protocol == DRBD_PROTOCOL_A;
 	struct drbd_device *dev = pd->dev;
 	struct drbd_uuid_env env;
 	bool lacks = false;
@@ -789,14 +790,18 @@ bool drbd_must_meet_disk_first(struct drbd_peer_device *pd)
 
 		if (pd->uuids.node_mask & drbd_node_mask(n))
 			continue;
-		if (env.peer[n].disk == DRBD_D_UP_TO_DATE)
-			return false;
+		if (env.peer[n].disk == DRBD_D_UP_TO_DATE) {
+			/* It may have got those writes after we have met. */
+			if (!async || !other || !other->uuids.dirty_bits)
+				return false;
+			lacks = true;
+		}
 		if (drbd_uuid_connected(&env.peer[n]))
 			continue;
 		/* We may have met the Primary before the disk was attached. */
 		if (!pd->conn->connects || (other && !other->conn->connects))
 			lacks |= drbd_oos_from_writes(dev, n);
-		if (other && pd->conn->conf.wire_protocol == DRBD_PROTOCOL_A)
+		if (other && async)
 			lacks = true;
 	}
 	return lacks;
