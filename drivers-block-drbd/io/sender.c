@@ -1029,6 +1029,15 @@ static void drbd_note_flushed(struct drbd_resource *res, int node)
 	}
 }
 
+/* Without @node, which was never sent it, @req can only fail or be retried. */
+static bool drbd_req_reached_no_disk(const struct drbd_req *req, int node)
+{
+	return req->r.net[node] & DRBD_REQ_NET_PENDING &&
+	       req->r.peers == drbd_node_mask(node) &&
+	       !(req->r.state & (DRBD_REQ_LOCAL_PENDING | DRBD_REQ_LOCAL_OK |
+				 DRBD_REQ_SUBMITTING));
+}
+
 /*
  * With protocol A, the lost @node may lack any write before its barrier ack,
  * and those cannot be resent.
@@ -1044,6 +1053,8 @@ static void drbd_note_lagging_peer(struct drbd_resource *res, int node)
 		struct drbd_peer_device *pd = drbd_device_peer(dev, node);
 
 		if (!pd || (req->r.net[node] & mask) != DRBD_REQ_EXP_BARRIER_ACK)
+			continue;
+		if (drbd_req_reached_no_disk(req, node))
 			continue;
 		/* Keep what drbd_note_copies() has set for another peer. */
 		if (drbd_uuid_equal(dev->lagged[node], dev->uuids.exposed))
