@@ -669,6 +669,7 @@ noinline_for_stack bool drbd_peer_lagged(struct drbd_peer_device *pd)
 	u64 *lagged = &dev->lagged[pd->conn->node_id];
 	struct drbd_uuid_env env;
 	struct drbd_req *req;
+	bool suspect;
 
 	guard(spinlock_irq)(&dev->res->st.lock);
 	drbd_volume_uuid_env(dev, &env);
@@ -676,7 +677,12 @@ noinline_for_stack bool drbd_peer_lagged(struct drbd_peer_device *pd)
 		list_for_each_entry(req, &dev->res->writes, writes)
 			drbd_req_mark_lagged(req);
 	}
+	suspect = !drbd_uuid_data_accessible(&env) &&
+		  drbd_lag_may_have_spread(pd);
 	if (env.role != DRBD_ROLE_PRIMARY) {
+		/* Going on with this disk gives up what it may lack. */
+		if (suspect && pd->state.disk >= DRBD_D_OUTDATED)
+			memset(dev->lagged, 0, sizeof(dev->lagged));
 		*lagged = 0;
 		dev->unflushed[pd->conn->node_id] = 0;
 	}
@@ -692,8 +698,7 @@ noinline_for_stack bool drbd_peer_lagged(struct drbd_peer_device *pd)
 		else if (drbd_flushed_disk_absent(dev, pd->conn->node_id))
 			return pd->state.disk >= DRBD_D_OUTDATED;
 	}
-	if (env.role == DRBD_ROLE_PRIMARY && !drbd_uuid_data_accessible(&env) &&
-	    drbd_lag_may_have_spread(pd))
+	if (env.role == DRBD_ROLE_PRIMARY && suspect)
 		*lagged = dev->uuids.exposed;
 	if (!*lagged || !drbd_uuid_equal(*lagged, dev->uuids.exposed) ||
 	    !drbd_uuid_equal(*lagged, pd->uuids.current_uuid))
