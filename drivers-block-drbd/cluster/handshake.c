@@ -961,10 +961,15 @@ static void drbd_handshake_store_result(struct drbd_peer_device *pd,
 	spin_unlock_irq(&conn->res->st.lock);
 	if (r->outcome == DRBD_OUTCOME_CONNECT && drbd_new_uuid_in_transit(pd))
 		pd->hs.outcome = DRBD_OUTCOME_RETRY;
-	if (r->outcome == DRBD_OUTCOME_CONNECT &&
-	    (drbd_peer_lagged(pd) || drbd_must_meet_disk_first(pd))) {
+	if (r->outcome != DRBD_OUTCOME_CONNECT)
+		return;
+	if (drbd_peer_lagged(pd)) {
 		if (!drbd_handshake_log_suppressed(conn))
-			drbd_warn(pd, "may lack completed writes; waiting for another disk\n");
+			drbd_warn(pd, "may lack completed writes; unless a better disk resyncs it, demote this node to connect\n");
+		pd->hs.outcome = DRBD_OUTCOME_RETRY;
+	} else if (drbd_must_meet_disk_first(pd)) {
+		if (!drbd_handshake_log_suppressed(conn))
+			drbd_warn(pd, "our disk may lack completed writes; unless a better disk resyncs it, demote the peer to connect\n");
 		pd->hs.outcome = DRBD_OUTCOME_RETRY;
 	}
 }
