@@ -323,7 +323,7 @@ static bool may_return_without(const struct io *w)
 	if (binds_writer(w))
 		return true;
 	/* It has acknowledged the write, but was lost before that completed. */
-	for_each_id(id, w->offered & ~w->expected & ~ID(writer))
+	for_each_id(id, w->offered & w->received & ~w->expected)
 		if (world.node[id]->vol[w->vol].hit > w->start && !has(world.node[id], w) &&
 		    drbd_uuid_equal(disk_current_uuid(world.node[id], w->vol), uuids_of(writer, w->vol)->exposed))
 			return true;
@@ -764,6 +764,13 @@ void judge_link_closed(struct life *life, int peer, u64 since, bool unconfirmed)
 		unconfirmed |= w->life == life && w->kind != IO_READ && w->kind != IO_FLUSH && !w->end && w->start > since &&
 			       w->offered & 1U << peer;
 	life->unconfirmed |= unconfirmed ? 1U << peer : 0;
+}
+
+void judge_received(const struct life *life, int peer, int vol, u64 sector)
+{
+	for_each_io(w)
+		if (w->life == life && !w->end && covers(w, vol, sector))
+			w->received |= 1U << peer;
 }
 
 /* An 8.4 peer may have agreed before the link failed; see "Peers that run DRBD 8.4" in guarantees.rst. */

@@ -475,6 +475,8 @@ static int chunk_inspect(struct pipe *p, struct chunk *c)
 		p->from->unconfirmed += head.number == DRBD_P_DATA || head.number == DRBD_P_TRIM || head.number == DRBD_P_ZEROES;
 		if (head.number == DRBD_P_BARRIER_ACK && at + size + 8 <= c->len)
 			c->confirms += get_unaligned_be32(c->data + at + size + 4);
+		if (head.number == DRBD_P_RECV_ACK && at + size + 8 <= c->len)
+			judge_received(p->to->life, p->to->peer, max(head.vnr, 0), get_unaligned_be64(c->data + at + size));
 		packet_check_role(p, &head, c->data + at + size, end);
 		packet_check_uuids(p, &head, c->data + at + size, end);
 		packet_check_flush(p, &head, c->data + at + size, end);

@@ -173,6 +173,7 @@ struct io {
 	const char *excuse;		/* why this write may be lost */
 	bool in_doubt;			/* of zeroes or a discard: it has completed over a dead link */
 	u32 offered;			/* nodes with a good disk when it was submitted */
+	u32 received;			/* nodes that have sent P_RECV_ACK for a part of it */
 	u32 expected;			/* nodes that it was replicated to */
 	u32 failing;			/* those of @expected whose disk had a fault when it completed */
 	u32 dropped;			/* nodes that lost it with their cache */
@@ -407,6 +408,7 @@ void judge_state_change(struct node *n, const struct drbd_state_vector *s);
 void judge_invalidated_peer(struct node *n, int vol, int peer);
 void judge_link_fails(int a, int b);
 void judge_link_closed(struct life *life, int peer, u64 since, bool unconfirmed);
+void judge_received(const struct life *life, int peer, int vol, u64 sector);
 void judge_detach_ended(struct node *n, int vol);
 void judge_split_brain(struct node *n, int peer, bool by_policy);
 bool judge_is_stale(const struct node *n);
