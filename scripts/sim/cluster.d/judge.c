@@ -507,6 +507,9 @@ static void expire_excuses(void)
 	}
 	for_each_member(n)
 		n->life->unconfirmed = 0;
+	/* Unless it has won a split brain, the disk of an aborted write has been repaired. */
+	for_each_io(w)
+		w->abandoned &= w->excuse == resolved_away;
 	new_generation_lost = false;
 	unsent_uuid = 0;
 	unguarded = NULL;
