@@ -506,7 +506,7 @@ static void expire_excuses(void)
 			n->vol[v].behind = n->vol[v].catching_up = false;
 	}
 	for_each_member(n)
-		n->life->unconfirmed = 0;
+		memset(n->life->unconfirmed, 0, sizeof(n->life->unconfirmed));
 	/* Unless it has won a split brain, the disk of an aborted write has been repaired. */
 	for_each_io(w)
 		w->abandoned &= w->excuse == resolved_away;
@@ -541,7 +541,7 @@ void judge_observe(void)
 			n->life->tenure++;
 			n->life->tenure_start = moment();
 			n->life->failed = n->life->overtaken = n->life->succeeded = false;
-			n->life->unconfirmed = 0;
+			memset(n->life->unconfirmed, 0, sizeof(n->life->unconfirmed));
 			memset(n->life->used, 0, sizeof(n->life->used));
 			world.count[N_PROMOTIONS] += n->view.primary;
 		}
@@ -763,10 +763,14 @@ void judge_link_fails(int a, int b)
 /* With protocol A, a peer "may lack" each write that is pending, or @unconfirmed by a barrier ack, when its connection ends. */
 void judge_link_closed(struct life *life, int peer, u64 since, bool unconfirmed)
 {
+	if (link_conf(life->node->id, peer).wire_protocol != DRBD_PROTOCOL_A)
+		return;
+	life->closed_at[peer] = moment();
 	for_each_io(w)
 		unconfirmed |= w->life == life && w->kind != IO_READ && w->kind != IO_FLUSH && !w->end && w->start > since &&
 			       w->offered & 1U << peer;
-	life->unconfirmed |= unconfirmed ? 1U << peer : 0;
+	for_each_volume(v)
+		life->unconfirmed[v] |= unconfirmed ? 1U << peer : 0;
 }
 
 void judge_received(const struct life *life, int peer, int vol, u64 sector)
@@ -1171,6 +1175,10 @@ static void check_write(struct io *w)
 			no_quorum_since / SEC, no_quorum_since % SEC / USEC);
 	if (!must_survive(w))
 		return;
+	/* "Tracking": these are in an older generation now, and cannot pass their loss on. */
+	for_each_id(id, w->life->unconfirmed[w->vol] & ~n->view.connected & ~w->offered)
+		if (w->start > w->life->closed_at[id])
+			w->life->unconfirmed[w->vol] &= ~(1U << id);
 	if (diverged[w->vol])
 		w->missed = missed_before(w);
 	for_each_id(peer, n->view.connected)

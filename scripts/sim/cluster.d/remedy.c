@@ -109,7 +109,7 @@ static bool is_ahead_of_all_disks(const struct node *n, int vol)
 
 	if (PROTOCOL != DRBD_PROTOCOL_A || !n->view.primary || good_disks_of(n, vol))
 		return false;
-	if (n->life->unconfirmed & ~n->view.connected)
+	if (n->life->unconfirmed[vol] & ~n->view.connected)
 		return true;
 	for_each_io(w)
 		if (w->life == n->life && w->vol == vol && (w->excuse || w->in_doubt))

@@ -146,7 +146,8 @@ struct life {
 	bool overtaken;			/* diskless or Inconsistent, and a Primary that it could not see was used, in this tenure */
 	bool succeeded;			/* another Primary has had a request, completed or not, in this tenure */
 	bool used[VOLUMES];		/* in this tenure */
-	u32 unconfirmed;		/* peers whose connection has ended before the barrier ack of a write, in this tenure */
+	u32 unconfirmed[VOLUMES];	/* peers whose connection has ended before the barrier ack of a write, in this tenure */
+	u64 closed_at[DRBD_NODES];	/* a moment */
 	unsigned long changes_at_ack[VOLUMES];	/* the state in which the last write completed */
 };
 
