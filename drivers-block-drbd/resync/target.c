@@ -193,6 +193,21 @@ static void drbd_rs_target_send(struct drbd_rs *rs)
 	drbd_rs_queue_send(rs, drbd_rs_send_request);
 }
 
+/* Count @bytes of @rs against max-buffers; see drbd_rs_backlogged(). */
+static void drbd_rs_set_unwritten(struct drbd_rs *rs, u32 bytes)
+{
+	struct drbd_peer_device *pd = rs->pd;
+	struct drbd_resync *r = &pd->resync;
+
+	r->unwritten -= rs->unwritten;
+	rs->unwritten = DIV_ROUND_UP(bytes, PAGE_SIZE);
+	r->unwritten += rs->unwritten;
+	if (r->backlogged && r->unwritten < pd->conn->conf.max_buffers) {
+		r->backlogged = false;
+		drbd_rs_schedule(pd, 0);
+	}
+}
+
 static void drbd_rs_target_compare_done(struct drbd_rs *rs)
 {
 	struct drbd_states *st = &rs->pd->dev->res->st;
@@ -205,6 +220,9 @@ static void drbd_rs_target_compare_done(struct drbd_rs *rs)
 		drbd_payload_free(old);
 	guard(spinlock_irq)(&st->lock);
 	rs->bio = rs->reply;
+	/* A held discard has no pages, and waits for further requests. */
+	if (rs->zeroes)
+		drbd_rs_set_unwritten(rs, 0);
 	drbd_target_event(rs, same ? DRBD_RS_UNCHANGED : DRBD_RS_CHANGED);
 	drbd_rs_put(rs);
 }
@@ -213,6 +231,7 @@ static void drbd_rs_target_compare(struct drbd_rs *rs)
 {
 	drbd_interval_advance(rs->pd->dev, &rs->iv, DRBD_INTERVAL_SUBMITTED);
 	rs->reply = rs->bio;
+	drbd_rs_set_unwritten(rs, rs->bytes);
 	drbd_rs_try_read(rs, drbd_rs_target_compare_done);
 }
 
@@ -428,11 +447,7 @@ static void drbd_rs_target_release(struct drbd_rs *rs, bool done)
 	struct drbd_peer_device *pd = rs->pd;
 	struct drbd_resync *r = &pd->resync;
 
-	r->unwritten -= rs->unwritten;
-	if (r->backlogged && r->unwritten < pd->conn->conf.max_buffers) {
-		r->backlogged = false;
-		drbd_rs_schedule(pd, 0);
-	}
+	drbd_rs_set_unwritten(rs, 0);
 	drbd_rs_clear_in_flight(rs);
 	drbd_interval_remove(pd->dev, &rs->iv);
 	r->outstanding--;
@@ -639,8 +654,7 @@ int drbd_rs_got_data(struct drbd_connection *conn,
 		if (pd->resync.scan.discard_granularity)
 			pd->resync.thin_bytes += bytes;
 		if (drbd_req_disk(dev) >= DRBD_D_INCONSISTENT) {
-			rs->unwritten = DIV_ROUND_UP(bytes, PAGE_SIZE);
-			pd->resync.unwritten += rs->unwritten;
+			drbd_rs_set_unwritten(rs, bytes);
 			rs->bio = bio;
 			bio = NULL;
 		}
