@@ -45,10 +45,14 @@ static const struct target_row targets[] = {
 		{ A(UNCHANGED), A(WRITE) },
 		{ A(WRITE_FAILED),
 		  A(SET_ALL) | A(FORWARD_OOS) | A(SET) | A(FAILED) | A(SEND_NEG) | A(RELEASE) } } },
-	{ "changed, lost while it is compared", { false, true, true, false, true, true }, {
+	{ "changed", { false, true, true, false, true, true }, {
 		{ A(START), A(LOCK) }, { A(FREE), A(SEND) },
 		{ A(GOT_ZEROES), A(DEC_PENDING) | A(RELOCK) | A(MERGE) }, { A(FREE), A(COMPARE) },
-		{ A(LOST), 0 }, { A(CHANGED), A(SET_ALL) | A(FORWARD_OOS) | A(WRITE) } } },
+		{ A(CHANGED), A(SET_ALL) | A(FORWARD_OOS) | A(WRITE) } } },
+	{ "lost while it is compared", { false, true, true, false, true, true, true }, {
+		{ A(START), A(LOCK) }, { A(FREE), A(SEND) },
+		{ A(GOT_DATA), A(DEC_PENDING) | A(RELOCK) }, { A(FREE), A(COMPARE) },
+		{ A(LOST), 0 }, { A(CHANGED), A(SEND_NEG) | A(RELEASE) } } },
 	{ "equal", { true, true, true, false, true }, {
 		{ A(START), A(LOCK) }, { A(FREE), A(READ) }, { A(READ_OK), A(SEND) },
 		{ A(GOT_SAME), A(DEC_PENDING) | A(CLEAR) | A(SAME) | A(PROGRESS) | A(RELEASE) },

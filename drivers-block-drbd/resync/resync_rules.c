@@ -188,6 +188,12 @@ int drbd_rs_target_event(struct drbd_rs_request *req, enum drbd_rs_event event,
 						DRBD_RS_COMPARE);
 		return rs_req_set_state(req, DRBD_RS_WRITING, DRBD_RS_WRITE);
 	}
+	/*
+	 * Without bits for this block, a resync from another source may have
+	 * made the disk UpToDate by now.
+	 */
+	if (req->state == DRBD_RS_COMPARING && target->aborted)
+		return rs_req_finish(req, DRBD_RS_SEND_NEG);
 	if (event == DRBD_RS_UNCHANGED && req->state == DRBD_RS_COMPARING)
 		return rs_req_set_state(req, DRBD_RS_WRITING, DRBD_RS_WRITE);
 	if (event == DRBD_RS_CHANGED && req->state == DRBD_RS_COMPARING) {

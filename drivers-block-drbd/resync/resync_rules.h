@@ -106,6 +106,7 @@ struct drbd_rs_target {
 	bool al_active;	/* an activity log extent of the range is active */
 	bool source_stable;
 	bool compare;	/* only set bits for other nodes if the data changes */
+	bool aborted;	/* the peer is no longer our sync source */
 };
 
 /* Context of an event on the sync source */

@@ -77,6 +77,7 @@ static struct drbd_rs_target drbd_target_context(struct drbd_rs *rs)
 				 pd->uuids.flags & DRBD_UUID_FLAG_STABLE,
 		.compare = rs->r.state == DRBD_RS_SENT &&
 			   drbd_rs_should_compare(rs),
+		.aborted = !drbd_repl_is_target(drbd_pd_repl(pd)),
 	};
 }
 
@@ -224,6 +225,8 @@ static void drbd_rs_target_compare_done(struct drbd_rs *rs)
 	if (rs->zeroes)
 		drbd_rs_set_unwritten(rs, 0);
 	drbd_target_event(rs, same ? DRBD_RS_UNCHANGED : DRBD_RS_CHANGED);
+	/* If it was dropped, held discards no longer have to wait for it. */
+	drbd_rs_merge(rs->pd);
 	drbd_rs_put(rs);
 }
 
@@ -467,12 +470,9 @@ static void drbd_rs_target_update_bitmap(struct drbd_rs *rs, int actions)
 	struct drbd_device *dev = pd->dev;
 	int node = pd->conn->node_id;
 
-	if (actions & DRBD_RS_SET_ALL) {
-		u32 slots = GENMASK(dev->bm.layout.slots - 1, 0);
-
-		slots &= ~drbd_ov_repair_skips(pd);
-		drbd_oos_update(dev, slots, 0, rs->iv.first, rs->bytes);
-	}
+	if (actions & DRBD_RS_SET_ALL)
+		drbd_oos_update(dev, ~drbd_ov_repair_skips(pd), 0, rs->iv.first,
+				rs->bytes);
 	/*
 	 * With the source disconnected, drbd_md_resync_peers() cannot recover
 	 * these bits after a crash. Have them written before the data.
