@@ -509,7 +509,7 @@ static void drbd_rs_target_run_actions(struct drbd_rs *rs, int actions)
 	drbd_rs_target_update_bitmap(rs, actions);
 	if (actions & DRBD_RS_FORWARD_OOS)
 		drbd_resync_forward_out_of_sync(pd, rs->iv.first, rs->bytes);
-	if (actions & (DRBD_RS_SET_ALL | DRBD_RS_SAME) && rs->lost_primary)
+	if (actions & (DRBD_RS_RELOCK | DRBD_RS_SAME) && rs->lost_primary)
 		r->caught_up |= drbd_node_mask(rs->dagtag_node);
 	if (actions & DRBD_RS_STOP)
 		r->stop = true;
