@@ -36,6 +36,8 @@ static bool drbd_rs_dagtag_suffices(struct drbd_rs *rs)
  *
  * Not while the source is or follows a Primary. That may change a block and
  * change it back, and a third node can have the version from in between.
+ * Nor without an activity log: after a crash, disks then differ where neither
+ * has bits, and only those from the source's full resync make up for that.
  */
 static bool drbd_rs_should_compare(struct drbd_rs *rs)
 {
@@ -43,8 +45,8 @@ static bool drbd_rs_should_compare(struct drbd_rs *rs)
 	struct drbd_device *dev = pd->dev;
 	int node;
 
-	if (pd->resync.csums || !pd->uuids_valid ||
-	    !(pd->uuids.flags & DRBD_UUID_FLAG_STABLE) ||
+	if (pd->resync.csums || !dev->disk_conf.al_updates ||
+	    !pd->uuids_valid || !(pd->uuids.flags & DRBD_UUID_FLAG_STABLE) ||
 	    pd->state.role != DRBD_ROLE_SECONDARY ||
 	    !drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.current_uuid))
 		return false;
