@@ -591,6 +591,8 @@ static void drbd_resync_effect_atomic(struct drbd_peer_device *pd,
 		break;
 	case DRBD_DO_VERIFY_ENDED:
 		drbd_ov_end(pd);
+		/* The peer may never answer; see drbd_confirmation_due(). */
+		pd->dev->uuid_sent_at = 0;
 		break;
 	case DRBD_DO_RESYNC_RESUMED:
 		drbd_resync_resumed(pd);
