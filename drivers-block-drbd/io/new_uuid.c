@@ -321,7 +321,9 @@ static u64 drbd_followers(struct drbd_device *dev)
 {
 	u64 nodes = drbd_acking_peers(dev) & ~drbd_io_state(dev)->stale;
 
-	if (hweight64(nodes) < 2 || dev->res->cluster.had_two_primaries)
+	/* One that has restarted does not know of a former second Primary. */
+	if (hweight64(nodes) < 2 ||
+	    hweight64(dev->res->cluster.last_primaries) > 1)
 		return 0;
 	return nodes;
 }
