@@ -132,8 +132,8 @@ static int drbd_rx_sync_param_88(struct drbd_connection *conn,
 /*
  * A write from @pd may complete as soon as we acknowledge it, and we may never
  * learn that. So it counts as the confirmation of all peers that it has to
- * reach; see drbd_new_uuid_awaits_peers(). Returns true if the superblock has
- * to be written first. The receiver for another Primary may be doing that.
+ * reach. Returns true if the superblock has to be written first. The receiver
+ * for another Primary may be doing that.
  */
 static bool drbd_write_confirms_uuid(struct drbd_peer_device *pd)
 {
