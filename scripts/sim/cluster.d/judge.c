@@ -284,8 +284,10 @@ static bool never_arrived(const struct io *w)
 	for_each_id(id, w->expected | (PROTOCOL == DRBD_PROTOCOL_A ? w->offered & ~ID(writer) : 0)) {
 		const struct node *n = world.node[id];
 		u64 since = net_alive_since(writer, n), sent = w->split ? w->start : w->end;
+		/* The fault may have begun before the write, and only fail the disk now. */
+		bool failed = w->failing & ID(n) && n->view.vol[w->vol].disk == DRBD_D_FAILED;
 
-		if ((n->vol[w->vol].hit > w->start || (PROTOCOL == DRBD_PROTOCOL_A && (!since || since > sent))) &&
+		if ((failed || n->vol[w->vol].hit > w->start || (PROTOCOL == DRBD_PROTOCOL_A && (!since || since > sent))) &&
 		    !has(n, w))
 			return true;
 	}
