@@ -244,6 +244,33 @@ static void recv_overtaken_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_uuid_received(&f->ids, &f->env, 1, &ctx), DRBD_RECV_FORK);
 }
 
+/* Node 1 passes on B from a lost Primary. We have A from node 2, which is lost too. */
+static void recv_passed_on_late_test(struct kunit *test)
+{
+	struct fixture *f = setup(test, 0, A);
+
+	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
+	f->env.peer[1].role = DRBD_ROLE_SECONDARY;
+	f->ids.creator = 2;
+	f->view[1].current_uuid = B;
+	f->env.disk = DRBD_D_CONSISTENT;
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_rotation_crossed(&f->ids, &f->env, 1));
+	f->env.disk = DRBD_D_OUTDATED;
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_rotation_crossed(&f->ids, &f->env, 1));
+
+	/* B must not enter the history of a disk that may lack its writes. */
+	f->view[1].node_mask = BIT(0);
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_rotation_crossed(&f->ids, &f->env, 1));
+	f->view[1].node_mask = 0;
+	f->env.peer[1].repl = DRBD_R_WF_BITMAP_T;
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_rotation_crossed(&f->ids, &f->env, 1));
+	f->env.peer[1].repl = DRBD_R_ESTABLISHED;
+
+	/* B is the successor of ours. */
+	f->view[1].history[0] = A;
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_rotation_crossed(&f->ids, &f->env, 1));
+}
+
 /*
  * Node 1 sends current UUID @told. @own is the local current or exposed UUID.
  * @todo omits DRBD_RECV_DETECT for a node with a disk; @proto defaults to 124.
@@ -997,6 +1024,7 @@ static struct kunit_case recv_cases[] = {
 	KUNIT_CASE(recv_keep_several_test),
 	KUNIT_CASE(recv_fork_test),
 	KUNIT_CASE(recv_overtaken_test),
+	KUNIT_CASE(recv_passed_on_late_test),
 	KUNIT_CASE_PARAM(recv_received_test, received_gen_params),
 	KUNIT_CASE(recv_target_claims_test),
 	KUNIT_CASE(recv_stale_reaction_test),

@@ -209,6 +209,37 @@ static unsigned int uuids_received_with_disk(const struct drbd_uuids *ids,
 }
 
 /*
+ * A target only gets a generation's data at the end of the resync. This applies
+ * from the moment that the resync is agreed: if the connection were lost, a
+ * disk that had adopted the UUID would pass for having the data.
+ */
+static bool is_sync_target_of(const struct drbd_uuid_peer *peer)
+{
+	return peer->configured && (drbd_repl_is_target(peer->repl) ||
+				    peer->repl == DRBD_R_WF_BITMAP_T ||
+				    peer->repl == DRBD_R_STARTING_SYNC_T ||
+				    peer->repl == DRBD_R_BEHIND);
+}
+
+/*
+ * Does the Secondary @from pass on the UUID of a lost Primary that the other
+ * one's has overtaken? This disk may have lost that other Primary meanwhile.
+ */
+static bool passed_on_too_late(const struct drbd_uuids *ids,
+			       const struct drbd_uuid_env *env, int from)
+{
+	const struct drbd_uuid_peer *peer = &env->peer[from];
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (is_sync_target_of(&env->peer[n]))
+			return false;
+	}
+	return peer->role != DRBD_ROLE_PRIMARY &&
+	       !(peer->uuids->node_mask & drbd_node_mask(ids->self));
+}
+
+/*
  * Two Primaries may rotate at the same time. If each node adopted the UUID that
  * it got last, they would end up in different generations. That of a diskless
  * node wins, or else that of the lower node id, unless it is already obsolete.
@@ -223,9 +254,11 @@ bool drbd_uuid_rotation_crossed(const struct drbd_uuids *ids,
 	const struct drbd_peer_uuids *view = env->peer[from].uuids;
 	u64 primaries = drbd_uuid_authoritative(env);
 
-	if (env->disk != DRBD_D_UP_TO_DATE ||
+	if (env->disk < DRBD_D_OUTDATED ||
 	    drbd_peer_has_uuid(view, ids->current_uuid))
 		return false;
+	if (env->disk != DRBD_D_UP_TO_DATE)
+		return passed_on_too_late(ids, env, from);
 	/* A UUID that a Secondary has merged from two yields to a later one. */
 	if (ids->creator == ids->self && env->role != DRBD_ROLE_PRIMARY)
 		return false;
@@ -540,19 +573,6 @@ unsigned int drbd_uuid_received(const struct drbd_uuids *ids,
 	if (peer->proto >= 110 && !ctx->reconcile)
 		todo |= uuids_received_requests(ids, env, from, ctx->crashed);
 	return todo;
-}
-
-/*
- * A target only gets a generation's data at the end of the resync. This applies
- * from the moment that the resync is agreed: if the connection were lost, a
- * disk that had adopted the UUID would pass for having the data.
- */
-static bool is_sync_target_of(const struct drbd_uuid_peer *peer)
-{
-	return peer->configured && (drbd_repl_is_target(peer->repl) ||
-				    peer->repl == DRBD_R_WF_BITMAP_T ||
-				    peer->repl == DRBD_R_STARTING_SYNC_T ||
-				    peer->repl == DRBD_R_BEHIND);
 }
 
 static bool peer_wants_uuids(const struct drbd_uuid_peer *peer, bool got_slot)
