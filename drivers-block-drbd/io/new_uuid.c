@@ -336,7 +336,9 @@ static bool drbd_confirmation_due(struct drbd_peer_device *pd)
 	u64 limit = conn->conf.ping_int * HZ + conn->conf.timeout * HZ / 10;
 
 	/* DRBD 9.3 does not confirm during an online verify. */
-	if (conn->link.version < 124 || drbd_repl_is_verify(drbd_pd_repl(pd)) ||
+	if (drbd_repl_is_verify(drbd_pd_repl(pd)))
+		limit = conn->conf.ping_timeo * HZ / 10;
+	if (conn->link.version < 124 ||
 	    !time_before64(get_jiffies_64(), dev->uuid_sent_at + limit))
 		return false;
 	if (drbd_req_disk(dev) != DRBD_D_UP_TO_DATE)
