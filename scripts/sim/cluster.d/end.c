@@ -418,6 +418,22 @@ static const char *why_not_apart(void)
 	return UNREST("disconnect does not end in StandAlone", "n%d and n%d", victim->id, winner->id);
 }
 
+/* Was the victim on the side of the winner? The two may refuse to make up a quorum until a disk that has left them behind is discarded. */
+static bool awaits_other_side(u32 victims_to_come)
+{
+	bool refused = false;
+
+	for_each_volume(v) {
+		u64 uuid = disk_current_uuid(winner, v);
+
+		if (no_disk(victim, v) || !drbd_uuid_equal(disk_current_uuid(victim, v), uuid))
+			return false;
+		for_each_id(id, winner->view.vol[v].quorum ? 0 : victims_to_come)
+			refused |= !no_disk(world.node[id], v) && !drbd_uuid_equal(disk_current_uuid(world.node[id], v), uuid);
+	}
+	return refused && world.res_opts.quorum && !(winner->view.connected & ID(victim));
+}
+
 /* As split-brain.rst says; all other disks are victims. Returns false if no node has good data on all volumes. */
 static bool resolve_split_brain(void)
 {
@@ -475,7 +491,8 @@ static bool resolve_split_brain(void)
 		job_start(victim->life, "connect", discard_job, winner);
 		job_start(winner->life, "connect", connect_job, victim);
 		why = wait_for(why_not_discarded, 30 * SEC);
-		if (why)
+		disks &= ~ID(victim);
+		if (why && !awaits_other_side(disks & ~ID(winner)))
 			unrest_failure(why, "all are Secondary");
 	}
 	if (come_to_rest(false, "the split brain is resolved"))
