@@ -479,6 +479,10 @@ drbd_resync_finish_state_change(struct drbd_peer_device *pd, u64 outdated,
 		sp->new.reconcile_running = false;
 		drbd_reconcile_finished(pd, input->failed);
 		drbd_resync_forget_source(pd);
+		/* The source drops this flag now, but does not report that. */
+		if (result.disk == DRBD_D_UP_TO_DATE &&
+		    result.peer_disk == DRBD_D_UP_TO_DATE)
+			pd->uuids.flags &= ~DRBD_UUID_FLAG_CRASHED_PRIMARY;
 	}
 	if (input->target && !input->failed && input->stable)
 		dev->resync_stable = true;
