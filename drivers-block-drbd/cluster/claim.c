@@ -165,6 +165,19 @@ static bool drbd_claim_yields_tie(struct drbd_peer_device *pd)
 	return !test_bit(DRBD_CONN_RECONNECT, &pd->conn->flags);
 }
 
+/*
+ * A mirror must not yield to a restarted disk, which may lag. So it sends
+ * DRBD_UUID_FLAG_CRASHED_PRIMARY in place of its claim. With protocol C, that
+ * still loses if the peer has stayed up, or has lost quorum as Primary.
+ */
+static bool drbd_mirror_keeps_tie(struct drbd_peer_device *pd,
+				  const struct drbd_uuid_env *env)
+{
+	return drbd_req_state(pd->dev)->md_flags & DRBD_MDF_SYNC_MIRROR &&
+	       pd->conn->conf.wire_protocol == DRBD_PROTOCOL_C &&
+	       env->disk == pd->state.disk;
+}
+
 static void drbd_maybe_withdraw_claim(struct drbd_peer_device *pd,
 				      const struct drbd_uuid_env *env)
 {
@@ -178,10 +191,15 @@ static void drbd_maybe_withdraw_claim(struct drbd_peer_device *pd,
 	/* From protocol 119 on, the better disk wins despite a claim. */
 	if (env->disk < pd->state.disk && pd->conn->link.version >= 119)
 		return;
-	if (pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY ||
-	    drbd_claim_yields_tie(pd)) {
+	if (pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY) {
 		if (pd->uuids.dirty_bits)
 			dev->synced &= ~drbd_node_mask(node);
+	} else if (drbd_claim_yields_tie(pd)) {
+		if (!pd->uuids.dirty_bits)
+			return;
+		dev->synced &= ~drbd_node_mask(node);
+		if (drbd_mirror_keeps_tie(pd, env))
+			dev->crash_owed |= drbd_node_mask(node);
 	} else if (!pd->resync.recheck.differs &&
 		   drbd_follow_same_primary(env, node, DRBD_D_UP_TO_DATE)) {
 		if (!pd->no_claim)
