@@ -127,6 +127,7 @@ static const struct rows_field rows_fields[] = {
 	ROWS_CONF("uuids_stale", 'P', 'B', drbd_state_pd, uuids_stale),
 	ROWS_CONF("stable", 'P', 'B', drbd_state_pd, stable),
 	ROWS_CONF("other_disk", 'P', 'B', drbd_state_pd, other_disk),
+	ROWS_CONF("stay_outdated", 'P', 'B', drbd_state_pd, stay_outdated),
 	ROWS_CONF("replicate_next", 'P', 'B', drbd_state_pd, replicate_next),
 	ROWS_CONF("peer_replicate_next", 'P', 'B', drbd_state_pd, peer_replicate_next),
 	ROWS_CONF("predecessor", 'P', 'B', drbd_state_pd, predecessor_armed),

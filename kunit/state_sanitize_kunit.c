@@ -280,6 +280,8 @@ static const struct rule_row rule_rows[] = {
 	  "c0.cs=Connected c0.peer=Pri p0.repl=Established p0.pdsk=Diskless", 0, "" },
 	{ "diskless Primary: likewise, but it has no other disk", 1, "OFF0 disk=Outdated weak=1",
 	  "c0.cs=Connected c0.peer=Pri p0.repl=Established p0.pdsk=Diskless", 0, "disk=UpToDate" },
+	{ "diskless Primary: another disk may be ahead", 1, "OFF0 disk=Outdated p0.stay_outdated=1",
+	  "c0.cs=Connected c0.peer=Pri p0.repl=Established p0.pdsk=Diskless", 0, "" },
 	{ "attaching Primary, other data", 2,
 	  "role=Pri disk=Attaching exposed=0x1000 p0.pdsk=Outdated p0.peer_uuid=0x2000",
 	  "p0.pdsk=UpToDate", 0, "p0.pdsk=Consistent" },

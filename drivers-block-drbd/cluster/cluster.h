@@ -327,6 +327,7 @@ void drbd_decline_crossed_uuid(struct drbd_device *dev, u64 uuid);
 void drbd_note_skipped_uuid(struct drbd_peer_device *pd, u64 last);
 bool drbd_ping_weak_voters(struct drbd_peer_device *pd, u64 weak);
 bool drbd_must_meet_disk_first(struct drbd_peer_device *pd);
+bool drbd_must_stay_outdated(struct drbd_peer_device *pd);
 
 /* uuid.c */
 void drbd_forget_raised_peer(struct drbd_device *dev, int node, int peer,

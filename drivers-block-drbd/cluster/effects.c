@@ -161,6 +161,7 @@ static void drbd_state_refresh_peer(struct drbd_states *st,
 	sp->stable = pd->uuids_valid && pd->uuids.flags & DRBD_UUID_FLAG_STABLE;
 	sp->other_disk = pd->uuids_valid &&
 			 drbd_peer_has_other_disk(&pd->uuids, st->s.node_id);
+	sp->stay_outdated = pd->hs.stay_outdated;
 	/* The next loss of a Primary needs a wait of its own. */
 	if (sp->old.repl != DRBD_R_OFF || drbd_state_peer_is_primary(&st->s)) {
 		pd->mirror_yields = false;

@@ -956,6 +956,7 @@ static void drbd_handshake_store_result(struct drbd_peer_device *pd,
 	    r->repl == DRBD_R_WF_BITMAP_T &&
 	    drbd_diskless_peer_ahead(&dev->uuids, &pd->uuids, &dev->exposed))
 		dev->exposed.successor = pd->uuids.current_uuid;
+	r->stay_outdated = drbd_must_stay_outdated(pd);
 	if (pd->hs_uuids)
 		pd->hs = *r;
 	spin_unlock_irq(&conn->res->st.lock);

@@ -769,7 +769,6 @@ bool drbd_ping_weak_voters(struct drbd_peer_device *pd, u64 weak)
  */
 bool drbd_must_meet_disk_first(struct drbd_peer_device *pd)
 {
-	bool async = pd->conn->conf.wire_protocol == DRBD_PROTOCOL_A;
 	struct drbd_device *dev = pd->dev;
 	struct drbd_uuid_env env;
 	bool lacks = false;
@@ -790,19 +789,45 @@ bool drbd_must_meet_disk_first(struct drbd_peer_device *pd)
 
 		if (pd->uuids.node_mask & drbd_node_mask(n))
 			continue;
-		if (env.peer[n].disk == DRBD_D_UP_TO_DATE) {
-			/* It may have got those writes after we have met. */
-			if (!async || !other || !other->uuids.dirty_bits)
-				return false;
-			lacks = true;
-		}
+		if (env.peer[n].disk == DRBD_D_UP_TO_DATE)
+			return false;
 		if (drbd_uuid_connected(&env.peer[n]))
 			continue;
 		/* We may have met the Primary before the disk was attached. */
 		if (!pd->conn->connects || (other && !other->conn->connects))
 			lacks |= drbd_oos_from_writes(dev, n);
-		if (other && async)
+		if (other && pd->conn->conf.wire_protocol == DRBD_PROTOCOL_A)
 			lacks = true;
 	}
 	return lacks;
+}
+
+/*
+ * With protocol A, an UpToDate disk of the diskless Primary @pd may have writes
+ * of this generation that our Outdated one lacks, and need not have reported
+ * bits for them. So stay Outdated until it has resynced us. Refusing @pd would
+ * not do: that disk is no stable source before we are connected, and @pd may
+ * need our vote to start a new generation.
+ */
+bool drbd_must_stay_outdated(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	int n;
+
+	lockdep_assert_held(&st->lock);
+
+	if (pd->conn->conf.wire_protocol != DRBD_PROTOCOL_A ||
+	    pd->conn->link.version < 119 || !pd->uuids_valid ||
+	    drbd_req_disk(dev) != DRBD_D_OUTDATED)
+		return false;
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_state_pd *sp =
+			drbd_states_pd(st, n, dev->volume);
+
+		if (sp && sp->old.disk == DRBD_D_UP_TO_DATE &&
+		    !(pd->uuids.node_mask & drbd_node_mask(n)))
+			return true;
+	}
+	return false;
 }

@@ -734,7 +734,7 @@ static bool outdated_beside_primary(const struct rule_ctx *at)
 	bool has_source = false;
 	unsigned int c;
 
-	if (at->s->weak && at->pd->other_disk)
+	if (at->pd->stay_outdated || (at->s->weak && at->pd->other_disk))
 		return true;
 	for (c = 0; c < at->s->nconn; c++) {
 		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);

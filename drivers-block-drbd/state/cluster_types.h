@@ -454,6 +454,8 @@ struct drbd_handshake_result {
 	bool clear_slot;
 	/* outdate the local disk now, before the handshake is repeated */
 	bool outdate;
+	/* connecting to this diskless Primary must not raise the local disk */
+	bool stay_outdated;
 	/* what to do with the bitmap, valid for DRBD_OUTCOME_CONNECT */
 	struct drbd_bitmap_todo bitmap;
 };

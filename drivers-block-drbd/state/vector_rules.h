@@ -247,6 +247,7 @@ struct drbd_state_pd {
 	bool acked_exposed; /* it has acked a write under the exposed UUID */
 	bool stable; /* the peer's last UUID packet said that it is stable */
 	bool other_disk; /* see drbd_peer_has_other_disk() */
+	bool stay_outdated; /* see drbd_must_stay_outdated() */
 	/* @new.replication once the peer becomes Inconsistent */
 	bool replicate_next;
 	/* @new.peer_replication once this node becomes Inconsistent */
