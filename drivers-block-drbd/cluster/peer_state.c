@@ -366,6 +366,15 @@ static int drbd_peer_state_apply(struct drbd_peer_device *pd,
 	return 0;
 }
 
+static bool drbd_refuse_lagging_disk(struct drbd_peer_device *pd,
+				     const struct drbd_peer_report *rep)
+{
+	if (!drbd_peer_data_is_new(pd, rep->last_disk) || !drbd_peer_lagged(pd))
+		return false;
+	drbd_warn(pd, "may lack completed writes; reconnecting\n");
+	return true;
+}
+
 static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 					const struct drbd_wire_state *state)
 {
@@ -389,6 +398,10 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 		drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
 		return 0;
 	}
+	/* Our sync target may have got its data from another source. */
+	if (rep.before > DRBD_R_ESTABLISHED &&
+	    drbd_refuse_lagging_disk(pd, &rep))
+		return -EAGAIN;
 	if (rep.own >= DRBD_D_INCONSISTENT &&
 	    drbd_resync_peer_reports_end(pd, rep.last, state, &err))
 		return err;
@@ -398,10 +411,8 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 	else
 		rep.repl = drbd_repl_from_peer_state(pd, rep.own, rep.repl,
 						     state, &rep.neg);
-	if (drbd_peer_data_is_new(pd, rep.last_disk) && drbd_peer_lagged(pd)) {
-		drbd_warn(pd, "may lack completed writes; reconnecting\n");
+	if (drbd_refuse_lagging_disk(pd, &rep))
 		return -EAGAIN;
-	}
 	/* The peer is not told of a refusal, and its bitmap would override it. */
 	if (pd->attach_refused && rep.last_disk == DRBD_D_NEGOTIATING &&
 	    state->conn == DRBD_R_WF_BITMAP_S &&
