@@ -63,27 +63,6 @@ static bool drbd_peer_is_past(const struct drbd_uuid_peer *peer, u64 uuid)
 	       !drbd_uuid_equal(peer->uuids->current_uuid, uuid);
 }
 
-/* A peer with unrelated data may belong to another resource. */
-static bool peer_is_unrelated(const struct drbd_uuids *ids,
-			      const struct drbd_peer_uuids *got)
-{
-	int i;
-
-	if (drbd_uuid_unset(ids->current_uuid) ||
-	    drbd_uuid_unset(got->current_uuid))
-		return false;
-	for (i = 0; i < DRBD_NODES; i++) {
-		if (drbd_uuid_is_valid(ids->slots[i].uuid) &&
-		    drbd_peer_has_uuid(got, ids->slots[i].uuid))
-			return false;
-	}
-	for (i = 0; i < DRBD_HISTORY_UUIDS && ids->history[i]; i++) {
-		if (drbd_peer_has_uuid(got, ids->history[i]))
-			return false;
-	}
-	return !drbd_peer_has_uuid(got, ids->current_uuid);
-}
-
 /* Note the nodes that @got lists, so that their slots are kept and sent too. */
 static bool mark_existing_nodes(struct drbd_uuids *ids, u64 removed,
 				const struct drbd_peer_uuids *got)
@@ -181,8 +160,9 @@ bool drbd_uuid_store(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 		slot->confirmed = 0;
 	if (!slot->uuid && drbd_peer_has_uuid(got, ids->current_uuid))
 		slot->fallback = 0;
+	/* A peer with unrelated data may belong to another resource. */
 	if (!drbd_uuid_connected(&env->peer[from]) &&
-	    peer_is_unrelated(ids, got))
+	    drbd_peer_is_unrelated(ids, got))
 		return false;
 	return env_has_disk(env) && env->peer[from].proto >= 110 &&
 	       (mark_existing_nodes(ids, env->removed, got) || confirms);

@@ -149,6 +149,27 @@ bool drbd_peer_has_uuid(const struct drbd_peer_uuids *view, u64 uuid)
 	       drbd_uuid_in_history(view->history, uuid);
 }
 
+/* Do both nodes have UUIDs, but none in common? */
+bool drbd_peer_is_unrelated(const struct drbd_uuids *ids,
+			    const struct drbd_peer_uuids *view)
+{
+	int i;
+
+	if (drbd_uuid_unset(ids->current_uuid) ||
+	    drbd_uuid_unset(view->current_uuid))
+		return false;
+	for (i = 0; i < DRBD_NODES; i++) {
+		if (drbd_uuid_is_valid(ids->slots[i].uuid) &&
+		    drbd_peer_has_uuid(view, ids->slots[i].uuid))
+			return false;
+	}
+	for (i = 0; i < DRBD_HISTORY_UUIDS && ids->history[i]; i++) {
+		if (drbd_peer_has_uuid(view, ids->history[i]))
+			return false;
+	}
+	return !drbd_peer_has_uuid(view, ids->current_uuid);
+}
+
 /*
  * Anticipate that a peer adopts @uuid, pushing its old UUID to its history. A
  * resync from that peer may end before it reports this, and this node would

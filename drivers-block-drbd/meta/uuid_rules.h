@@ -113,6 +113,8 @@ bool drbd_uuid_in_history(const u64 *history, u64 uuid);
 u64 drbd_peer_listed_nodes(const struct drbd_peer_uuids *view);
 bool drbd_peer_has_other_disk(const struct drbd_peer_uuids *view, int self);
 bool drbd_peer_has_uuid(const struct drbd_peer_uuids *view, u64 uuid);
+bool drbd_peer_is_unrelated(const struct drbd_uuids *ids,
+			    const struct drbd_peer_uuids *view);
 void drbd_peer_uuids_advance(struct drbd_peer_uuids *view, u64 uuid);
 void drbd_uuid_set_slot(struct drbd_uuids *ids, int node, u64 uuid, u64 dagtag);
 void drbd_uuid_replace_slot(struct drbd_uuids *ids, int node, u64 uuid,

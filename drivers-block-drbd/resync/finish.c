@@ -255,6 +255,19 @@ static void drbd_mark_leftovers(struct drbd_device *dev, u64 nodes)
 	drbd_bm_mark_obsolete(dev, nodes);
 }
 
+/*
+ * A new disk may have adopted a UUID from another source after its handshake
+ * with @pd. If @pd does not know it, it is no ancestor of the data from @pd.
+ */
+static void drbd_resync_drop_foreign_uuid(struct drbd_peer_device *pd)
+{
+	struct drbd_uuids *ids = &pd->dev->uuids;
+
+	if (drbd_peer_is_unrelated(ids, &pd->uuids) &&
+	    drbd_uuid_restart_initial_sync(ids))
+		pd->resync.start_uuid = ids->current_uuid;
+}
+
 static void drbd_resync_adopt_uuids(struct drbd_peer_device *pd,
 				    const struct drbd_resync_result *result,
 				    struct drbd_resync_findings *found)
@@ -595,8 +608,10 @@ static bool drbd_resync_finish_prepare(struct drbd_peer_device *pd, u64 checked,
 	if (!drbd_uuid_equal(pd->uuids.current_uuid, checked) &&
 	    drbd_primaries_without_uuid(dev, pd->uuids.current_uuid))
 		go = false;
-	if (go && result.flags & DRBD_FINISH_TAKE_UUIDS)
+	if (go && result.flags & DRBD_FINISH_TAKE_UUIDS) {
+		drbd_resync_drop_foreign_uuid(pd);
 		drbd_resync_adopt_uuids(pd, &result, found);
+	}
 	spin_unlock_irq(&st->lock);
 	if (go)
 		drbd_md_sync(dev);
