@@ -190,10 +190,9 @@ static void compare_changed_test(struct kunit *test)
  * A sync target that still has its old slots and history sees a false split
  * brain. Both nodes wait for the end of the resync.
  */
-static void compare_target_test(struct kunit *test)
+static void expect_target_retries(struct kunit *test, const struct vector *v, const char *split)
 {
-	static const struct vector v = { "", "C=a R=c B=a", "C=b B=a" };
-	struct pair *p = make_pair(test, &v);
+	struct pair *p = make_pair(test, v);
 	struct drbd_uuid_decision d;
 	int i;
 
@@ -201,7 +200,7 @@ static void compare_target_test(struct kunit *test)
 		struct drbd_uuid_compare_input *c = &p->c[i];
 
 		drbd_uuid_compare(c, &d);
-		expect_decision(test, &d, "XA");
+		expect_decision(test, &d, split);
 		if (i) {
 			p->view[i].flags |= DRBD_UUID_FLAG_SYNC_TARGET;
 		} else {
@@ -212,8 +211,17 @@ static void compare_target_test(struct kunit *test)
 		expect_decision(test, &d, "RETRY");
 		c->connecting = false;
 		drbd_uuid_compare(c, &d);
-		expect_decision(test, &d, "XA");
+		expect_decision(test, &d, split);
 	}
+}
+
+static void compare_target_test(struct kunit *test)
+{
+	static const struct vector diverged = { "", "C=a R=c B=a", "C=b B=a" };
+	static const struct vector crossed = { "", "C=b R=a B=b", "C=b n7=a" };
+
+	expect_target_retries(test, &diverged, "XA");
+	expect_target_retries(test, &crossed, "XD");
 }
 
 /* A vacant slot counts if it was sent to the peer. */

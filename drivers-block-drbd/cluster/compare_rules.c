@@ -335,6 +335,17 @@ static bool uuid_missed_start(int proto, const u64 *source, const u64 *target,
 	return drbd_uuid_equal(source[1], target[0]);
 }
 
+/*
+ * A sync target reports its source's current UUID, but still its own slots and
+ * history. A mismatch then need not be a split brain, so retry after that
+ * resync.
+ */
+static bool uuid_target_connects(const struct drbd_uuid_compare_input *c)
+{
+	return c->connecting &&
+	       (c->flags | c->view->flags) & DRBD_UUID_FLAG_SYNC_TARGET;
+}
+
 /* One node has the other's current UUID as a bitmap UUID. */
 static bool uuid_compare_bitmaps(const struct drbd_uuid_compare_input *c,
 				 struct drbd_uuid_decision *d)
@@ -354,7 +365,10 @@ static bool uuid_compare_bitmaps(const struct drbd_uuid_compare_input *c,
 	    (drbd_uuid_equal(c->self, bp) || n != DRBD_NO_NODE) &&
 	    (drbd_uuid_equal(bs, peer) ||
 	     uuid_find_own_slot(c, peer) != DRBD_NO_NODE))
-		return uuid_decide(d, DRBD_SPLIT_BRAIN_DISCONNECT,
+		return uuid_decide(d,
+				   uuid_target_connects(c) ?
+					DRBD_RETRY_CONNECT :
+					DRBD_SPLIT_BRAIN_DISCONNECT,
 				   DRBD_RULE_BITMAP_BOTH);
 	if (drbd_uuid_equal(c->self, bp))
 		return uuid_decide(d, DRBD_TARGET_USE_BITMAP,
@@ -418,13 +432,7 @@ static bool uuid_compare_histories(const struct drbd_uuid_compare_input *c,
 	if (is_newer && !is_older)
 		return uuid_decide(d, DRBD_SOURCE_SET_BITMAP,
 				   DRBD_RULE_HISTORY_SELF);
-	/*
-	 * A sync target reports its source's current UUID, but still its own
-	 * slots and history. A mismatch then need not be a split brain, so
-	 * retry after that resync.
-	 */
-	if (c->connecting &&
-	    (c->flags | c->view->flags) & DRBD_UUID_FLAG_SYNC_TARGET)
+	if (uuid_target_connects(c))
 		return uuid_decide(d, DRBD_RETRY_CONNECT,
 				   DRBD_RULE_HISTORY_BOTH);
 	if (bs && drbd_uuid_equal(bs, bp))
