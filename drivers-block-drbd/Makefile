@@ -153,6 +153,7 @@ drbd-y += tests/uuid_compare_kunit.o
 drbd-y += tests/uuid_override_kunit.o
 drbd-y += tests/uuid_policy_kunit.o
 drbd-y += tests/uuid_handshake_kunit.o
+drbd-y += tests/uuid_bitmap_kunit.o
 drbd-y += tests/uuid_source_kunit.o
 drbd-y += tests/state_kunit.o
 drbd-y += tests/state_predicates_kunit.o

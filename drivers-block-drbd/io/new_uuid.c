@@ -337,7 +337,7 @@ static bool drbd_confirmation_due(struct drbd_peer_device *pd)
 
 	/* DRBD 9.3 does not confirm during an online verify. */
 	if (drbd_repl_is_verify(drbd_pd_repl(pd)))
-		limit = conn->conf.ping_timeo * HZ / 10;
+		limit = min_t(u64, limit, conn->conf.ping_timeo * HZ / 10);
 	if (conn->link.version < 124 ||
 	    !time_before64(get_jiffies_64(), dev->uuid_sent_at + limit))
 		return false;
@@ -719,7 +719,7 @@ bool drbd_new_uuid_prepare(struct drbd_device *dev)
 	u64 since = get_jiffies_64();
 
 	while (drbd_uuid_would_overtake(dev, since))
-		msleep(1);
+		fsleep(USEC_PER_MSEC);
 	return drbd_ping_peers(dev->res);
 }
 
