@@ -718,9 +718,10 @@ bool drbd_new_uuid_prepare(struct drbd_device *dev)
 {
 	u64 since = get_jiffies_64();
 
-	/* Poll, so that the senders need not wake us for each write. */
-	while (drbd_uuid_would_overtake(dev, since))
+	while (drbd_uuid_would_overtake(dev, since)) {
+		/* Poll, so that the senders need not wake us for each write. */
 		fsleep(USEC_PER_MSEC);
+	}
 	return drbd_ping_peers(dev->res);
 }
 
