@@ -1004,17 +1004,37 @@ static void drbd_outdate_if_finished(struct drbd_peer_device *pd)
 }
 
 /*
+ * May our sync sources fail to report a write of @pd that we have missed? One
+ * that was chosen without a bitmap exchange does until it learns of the resync.
+ */
+static bool drbd_sources_may_omit(struct drbd_peer_device *pd)
+{
+	int node;
+
+	for (node = 0; node < DRBD_NODES; node++) {
+		struct drbd_peer_device *source = drbd_device_peer(pd->dev, node);
+
+		if (source && drbd_repl_is_target(drbd_pd_repl(source)) &&
+		    source->last_conn == DRBD_R_ESTABLISHED)
+			return pd->state.role == DRBD_ROLE_PRIMARY;
+	}
+	return drbd_primary_cannot_flush(pd);
+}
+
+/*
  * The slots to mark for P_OUT_OF_SYNC from a sync source. An Inconsistent one
  * also reports what its own resync writes. Paused resyncs can form a cycle, in
  * which that would make the running ones repeat each other's blocks forever.
+ * So leave out the running one, unless this may be the only report of a write.
  */
-static u32 drbd_slots_for_source(struct drbd_device *dev,
-				 const struct drbd_state_pd *source)
+static u32 drbd_slots_for_source(struct drbd_peer_device *source)
 {
+	struct drbd_device *dev = source->dev;
 	const struct drbd_state_pd *sp;
 	int node;
 
-	if (source->old.disk > DRBD_D_INCONSISTENT)
+	if (drbd_pd_state(source)->old.disk > DRBD_D_INCONSISTENT ||
+	    drbd_sources_may_omit(source))
 		return DRBD_BM_ALL_SLOTS;
 	for (node = 0; node < DRBD_NODES; node++) {
 		int slot = dev->uuids.slots[node].bitmap_index;
@@ -1043,24 +1063,6 @@ static u32 drbd_slots_left_behind(struct drbd_peer_device *pd)
 	return mask;
 }
 
-/*
- * May our sync sources fail to report a write of @pd that we have missed? One
- * that was chosen without a bitmap exchange does until it learns of the resync.
- */
-static bool drbd_sources_may_omit(struct drbd_peer_device *pd)
-{
-	int node;
-
-	for (node = 0; node < DRBD_NODES; node++) {
-		struct drbd_peer_device *source = drbd_device_peer(pd->dev, node);
-
-		if (source && drbd_repl_is_target(drbd_pd_repl(source)) &&
-		    source->last_conn == DRBD_R_ESTABLISHED)
-			return pd->state.role == DRBD_ROLE_PRIMARY;
-	}
-	return drbd_primary_cannot_flush(pd);
-}
-
 /* Handle P_OUT_OF_SYNC, once all earlier writes have completed. */
 int drbd_got_out_of_sync(struct drbd_connection *conn,
 			 struct drbd_peer_device *pd, struct drbd_packet *p)
@@ -1087,7 +1089,7 @@ int drbd_got_out_of_sync(struct drbd_connection *conn,
 	sp = drbd_pd_state(pd);
 	if (sp && (drbd_repl_is_target(sp->old.repl) ||
 		   sp->old.repl == DRBD_R_WF_BITMAP_T)) {
-		u32 slots = drbd_slots_for_source(pd->dev, sp);
+		u32 slots = drbd_slots_for_source(pd);
 
 		drbd_oos_update(pd->dev, slots, 0, w->sector, w->blksize);
 		drbd_oos_update_by(pd->dev, conn->node_id,
