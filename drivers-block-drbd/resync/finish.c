@@ -9,6 +9,7 @@
 
 #include <linux/blkdev.h>
 #include <linux/completion.h>
+#include <linux/sizes.h>
 #include <linux/slab.h>
 
 #include "../io/io.h"
@@ -256,6 +257,23 @@ static void drbd_mark_leftovers(struct drbd_device *dev, u64 nodes)
 }
 
 /*
+ * Mask of the nodes whose bits are cheap to recheck. The source's report on the
+ * last extent, or on a busy one, can be too late for &drbd_device.unvouched.
+ */
+static u64 drbd_nodes_with_few_bits(struct drbd_device *dev)
+{
+	u64 few = SZ_2M >> dev->bm.layout.shift;
+	u64 nodes = 0;
+	int node;
+
+	for (node = 0; node < DRBD_NODES; node++) {
+		if (drbd_volume_out_of_sync(dev, node) <= few)
+			nodes |= drbd_node_mask(node);
+	}
+	return nodes;
+}
+
+/*
  * A new disk may have adopted a UUID from another source after its handshake
  * with @pd. If @pd does not know it, it is no ancestor of the data from @pd.
  */
@@ -311,6 +329,7 @@ static void drbd_resync_adopt_uuids(struct drbd_peer_device *pd,
 	}
 	drbd_bm_mark_partial_nodes(dev, partial);
 	found->split = drbd_uuid_split_sources(&dev->uuids, &env);
+	env.unvouched |= drbd_nodes_with_few_bits(dev);
 	if (result->disk == DRBD_D_UP_TO_DATE &&
 	    !(result->flags & DRBD_FINISH_INHERIT))
 		drbd_mark_leftovers(dev, drbd_uuid_obsolete(&dev->uuids, &env));
