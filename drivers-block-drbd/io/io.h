@@ -98,6 +98,7 @@ struct drbd_interval *drbd_interval_next(struct drbd_device *dev, u64 sector,
  * @pinned: @master of an aborted write, while it must not end; or NULL
  * @pin: entry in &drbd_device.pinned, while @pinned is set
  * @at_disk: time of local submission, in jiffies
+ * @flushes: &drbd_backing.flushes before the local submission
  * @op: operation and flags of @master
  * @sector: start sector
  * @iv: its interval; reads and empty flushes are not inserted in the tree.
@@ -135,6 +136,7 @@ struct drbd_req {
 	struct bio *pinned;
 	struct list_head pin;
 	u64 at_disk;
+	u32 flushes;
 	blk_opf_t op;
 	u64 sector;
 	struct drbd_interval iv;

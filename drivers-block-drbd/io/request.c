@@ -818,8 +818,10 @@ static void drbd_req_account_local(struct drbd_req *req, u32 fx, int node)
 	if (fx & (DRBD_REQ_FX_LOCAL_LOG | DRBD_REQ_FX_ALL_OUT_OF_SYNC))
 		drbd_log_local_error(dev, op_is_write(req->op), req->sector,
 				     req->r.size, req->r.error);
-	if (fx & DRBD_REQ_FX_LOCAL_ADD)
+	if (fx & DRBD_REQ_FX_LOCAL_ADD) {
 		req->at_disk = get_jiffies_64();
+		req->flushes = READ_ONCE(dev->backing->flushes);
+	}
 	if (fx & DRBD_REQ_FX_LOCAL_LATE)
 		drbd_warn_ratelimited(dev, "delayed completion of aborted local request\n");
 	if (fx & DRBD_REQ_FX_BARRIER_EARLY)

@@ -265,8 +265,11 @@ static void drbd_req_local_complete(struct bio *bio)
 		drbd_mark_unwritten(dev, req->sector, req->r.size);
 	if (error && !final && !drbd_req_may_fail(req) &&
 	    (!drbd_error_is_request_fault(error) ||
-	     drbd_req_is_replicated(req)))
+	     drbd_req_is_replicated(req))) {
+		drbd_note_io_error(dev->backing, drbd_data_bdev(dev->backing),
+				   req->op, req->flushes);
 		drbd_handle_request_error(dev, req->op);
+	}
 	if (!op_is_write(req->op) && drbd_backing_stale(dev->backing))
 		error = -EIO;
 	bio_put(bio);

@@ -207,12 +207,40 @@ static void drbd_md_endio(struct bio *bio)
 	drbd_md_io_end(io->backing, &io->pending);
 }
 
+/*
+ * A request with @opf has failed on @bdev. @flushes is @backing->flushes from
+ * before its submission. Any context.
+ *
+ * A flush that has lost the cache may complete after a later one that has
+ * succeeded. That one may have let an extent leave the activity log, or a bit be
+ * cleared, so the metadata no longer covers the lost writes.
+ */
+void drbd_note_io_error(struct drbd_backing *backing, struct block_device *bdev,
+			blk_opf_t opf, u32 flushes)
+{
+	if (!op_is_flush(opf) || !bdev_write_cache(bdev))
+		return;
+	guard(spinlock_irqsave)(&backing->wait.lock);
+	if (flushes != backing->flushes)
+		WRITE_ONCE(backing->overtaken, true);
+	WRITE_ONCE(backing->writes_lost, true);
+}
+
+/* Once @backing->writes_lost is set, nothing relies on a flush any more. */
+static void drbd_count_flush(struct drbd_backing *backing)
+{
+	guard(spinlock_irq)(&backing->wait.lock);
+	if (!READ_ONCE(backing->writes_lost))
+		WRITE_ONCE(backing->flushes, backing->flushes + 1);
+}
+
 /* Submit the initialized @io->bio and wait for it. */
 static int drbd_md_io_submit_wait(struct drbd_backing *backing,
 				  struct drbd_md_io *io)
 {
 	struct block_device *bdev = io->bio.bi_bdev;
-	bool flush = op_is_flush(io->bio.bi_opf);
+	u32 flushes = READ_ONCE(backing->flushes);
+	blk_opf_t opf = io->bio.bi_opf;
 	bool empty = !io->bio.bi_iter.bi_size;
 	int err;
 
@@ -226,8 +254,12 @@ static int drbd_md_io_submit_wait(struct drbd_backing *backing,
 	err = blk_status_to_errno(io->bio.bi_status);
 	if (err && empty && !READ_ONCE(backing->writes_lost))
 		drbd_err(backing->minor, "cannot flush %pg: %d\n", bdev, err);
+	if (err)
+		drbd_note_io_error(backing, bdev, opf, flushes);
+	else if (opf & REQ_PREFLUSH)
+		drbd_count_flush(backing);
 	/* Data may be lost with the cache, so no cleared bit may be written. */
-	if (err && flush)
+	if (err && op_is_flush(opf))
 		WRITE_ONCE(backing->writes_lost, true);
 	bio_uninit(&io->bio);
 	return err;
@@ -253,6 +285,7 @@ bool drbd_tracked_io_begin(struct drbd_backing *backing,
 
 	*io = (struct drbd_tracked_io) {
 		.submitted = get_jiffies_64(), .fail = fail, .arg = arg,
+		.flushes = READ_ONCE(backing->flushes),
 	};
 	spin_lock_irq(&backing->wait.lock);
 	ok = !backing->fail_tracked;

@@ -66,6 +66,7 @@ struct drbd_md_io {
 struct drbd_tracked_io {
 	struct list_head entry;	/* in drbd_backing.tracked; empty once failed */
 	u64 submitted;		/* jiffies */
+	u32 flushes;		/* drbd_backing.flushes at that time */
 	void (*fail)(void *arg);	/* ends it while still in flight */
 	void *arg;
 };
@@ -110,8 +111,10 @@ struct drbd_backing {
 	struct delayed_work *watchdog;	/* queued when the disk becomes busy */
 	bool interruptible;	/* a signal aborts; during the attach */
 	bool aborted;		/* all further metadata I/O fails */
-	/* woken on completion; its lock protects the next four members */
+	/* woken on completion; its lock protects the next six members */
 	wait_queue_head_t wait;
+	u32 flushes;		/* successful ones that metadata may rely on */
+	bool overtaken;		/* see drbd_note_io_error() */
 	unsigned int in_flight;	/* metadata and tracked I/Os in flight */
 	u64 progress;		/* jiffies when one ended, or the first began */
 	struct list_head tracked;	/* drbd_tracked_io, oldest first */
@@ -149,6 +152,8 @@ void drbd_backing_close(struct drbd_backing *backing);
 void drbd_backing_abort(struct drbd_backing *backing);
 void drbd_submit(struct drbd_backing *backing, enum drbd_fault fault,
 		 struct bio *bio, bool async);
+void drbd_note_io_error(struct drbd_backing *backing, struct block_device *bdev,
+			blk_opf_t opf, u32 flushes);
 int drbd_data_flush(struct drbd_backing *backing);
 int drbd_flush_before_md(struct drbd_backing *backing);
 bool drbd_tracked_io_begin(struct drbd_backing *backing,

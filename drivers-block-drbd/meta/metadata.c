@@ -613,15 +613,21 @@ static u64 drbd_md_complete_nodes(struct drbd_device *dev)
 	return nodes;
 }
 
-/* Mark activity log and bitmap invalid: a crash then forces a full sync. */
-static void drbd_md_mark_moving(struct drbd_sb *sb)
+/* Have the next attach set all bits. */
+static void drbd_md_mark_full_sync(struct drbd_sb *sb)
 {
 	int i;
 
-	sb->flags |= DRBD_MDF_AL_DISABLED;
-	sb->flags &= ~DRBD_MDF_PRIMARY_IND;
 	for (i = 0; i < DRBD_NODES; i++)
 		sb->peers[i].flags |= DRBD_MDF_PEER_FULL_SYNC;
+}
+
+/* Mark activity log and bitmap invalid: a crash then forces a full sync. */
+static void drbd_md_mark_moving(struct drbd_sb *sb)
+{
+	sb->flags |= DRBD_MDF_AL_DISABLED;
+	sb->flags &= ~DRBD_MDF_PRIMARY_IND;
+	drbd_md_mark_full_sync(sb);
 }
 
 /*
@@ -648,6 +654,8 @@ int drbd_md_write_superblock(struct drbd_device *dev,
 	dev->sb.complete = backing->final ? drbd_md_complete_nodes(dev) : 0;
 	if (moving)
 		drbd_md_mark_moving(&dev->sb);
+	if (READ_ONCE(backing->overtaken))
+		drbd_md_mark_full_sync(&dev->sb);
 	up_to_date = dev->sb.flags & DRBD_MDF_WAS_UP_TO_DATE;
 	if (up_to_date)
 		WRITE_ONCE(dev->md_up_to_date, true);
@@ -693,7 +701,7 @@ int drbd_md_sync_backing(struct drbd_device *dev, struct drbd_backing *backing)
 
 	drbd_md_write_bitmap_before_flags(dev);
 	mutex_lock(&backing->io);
-	if (READ_ONCE(dev->md_dirty))
+	if (READ_ONCE(dev->md_dirty) || READ_ONCE(backing->overtaken))
 		err = drbd_md_write_superblock(dev, backing, false);
 	mutex_unlock(&backing->io);
 	if (err) {
