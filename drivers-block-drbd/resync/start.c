@@ -735,14 +735,69 @@ bool drbd_resync_check_grow_source(struct drbd_peer_device *pd)
 	return false;
 }
 
+/* Is this disk the source of a resync that began with a bitmap exchange? */
+static bool drbd_serves_bitmap_resync(struct drbd_device *dev)
+{
+	int node;
+
+	for (node = 0; node < DRBD_NODES; node++) {
+		struct drbd_peer_device *pd = drbd_device_peer(dev, node);
+
+		if (pd && pd->resync.exchanged &&
+		    drbd_pd_repl(pd) == DRBD_R_SYNC_SOURCE)
+			return true;
+	}
+	return drbd_any_peer_in(dev, DRBD_R_WF_BITMAP_S);
+}
+
+/* Must a resync without a bitmap exchange (Ahead/Behind, resize) wait? */
+static bool drbd_resync_start_must_wait(struct drbd_peer_device *pd)
+{
+	const struct drbd_resync *r = &pd->resync;
+
+	/*
+	 * Starting makes our disk Inconsistent, which pauses the resyncs that
+	 * we serve. If we are the source of B, B that of C, and C ours, all
+	 * three would be paused for good. So wait while our source is
+	 * Inconsistent, until its own resync or the connection ends. The
+	 * resyncs of one resize form no such cycle, but one that a handshake
+	 * has started can close it: finish serving that first, unless it is
+	 * paused anyway or our source has already started.
+	 */
+	if (r->start_target && drbd_req_disk(pd->dev) == DRBD_D_UP_TO_DATE &&
+	    (pd->state.disk == DRBD_D_INCONSISTENT ||
+	     (drbd_pd_repl(pd) == DRBD_R_ESTABLISHED &&
+	      !drbd_repl_is_source(pd->last_conn) &&
+	      drbd_serves_bitmap_resync(pd->dev))))
+		return true;
+	/* Let the delay pass, and the earlier requests end. */
+	return r->start_direct &&
+	       (time_before(jiffies, r->start_due) || r->outstanding ||
+		(drbd_pd_repl(pd) == DRBD_R_AHEAD &&
+		 (r->requests || pd->in.unacked)));
+}
+
+/*
+ * Must the target of a new area wait after all? It has slept for a ping since
+ * drbd_resync_start_due(), and a handshake may have made it a source.
+ */
+static bool drbd_grow_target_must_wait(struct drbd_peer_device *pd)
+{
+	if (drbd_conn_is_84(pd->conn))
+		return false;
+	return pd->dev->res->cluster.tp.state != DRBD_TWOPC_IDLE ||
+	       drbd_resync_start_must_wait(pd) ||
+	       (drbd_resync_uuid_is_late(pd) &&
+		time_before(jiffies, pd->resync.start_due + LATE_UUID_TIMEOUT));
+}
+
 /* Returns false if the start is postponed or dropped. Needs the state lock. */
 static bool drbd_resync_may_start(struct drbd_peer_device *pd, bool target)
 {
 	bool grow = target && drbd_pd_repl(pd) == DRBD_R_ESTABLISHED;
 	struct drbd_resync *r = &pd->resync;
 
-	if (grow && r->start_direct && drbd_resync_uuid_is_late(pd) &&
-	    time_before(jiffies, r->start_due + LATE_UUID_TIMEOUT)) {
+	if (grow && r->start_direct && drbd_grow_target_must_wait(pd)) {
 		/* Another probe would move the deadline. */
 		r->recheck.served = true;
 		r->todo |= DRBD_RESYNC_START;
@@ -923,48 +978,6 @@ void drbd_resync_start_direct(struct drbd_peer_device *pd, bool target,
 	r->end_seen = false;
 	r->recheck.served = false;
 	drbd_resync_kick(pd, ms);
-}
-
-/* Is this disk the source of a resync that began with a bitmap exchange? */
-static bool drbd_serves_bitmap_resync(struct drbd_device *dev)
-{
-	int node;
-
-	for (node = 0; node < DRBD_NODES; node++) {
-		struct drbd_peer_device *pd = drbd_device_peer(dev, node);
-
-		if (pd && pd->resync.exchanged &&
-		    drbd_pd_repl(pd) == DRBD_R_SYNC_SOURCE)
-			return true;
-	}
-	return drbd_any_peer_in(dev, DRBD_R_WF_BITMAP_S);
-}
-
-/* Must a resync without a bitmap exchange (Ahead/Behind, resize) wait? */
-static bool drbd_resync_start_must_wait(struct drbd_peer_device *pd)
-{
-	const struct drbd_resync *r = &pd->resync;
-
-	/*
-	 * Starting makes our disk Inconsistent, which pauses the resyncs that
-	 * we serve. If we are the source of B, B that of C, and C ours, all
-	 * three would be paused for good. So wait while our source is
-	 * Inconsistent, until its own resync or the connection ends. The
-	 * resyncs of one resize form no such cycle, but one that a handshake
-	 * has started can close it: finish serving that first, unless it is
-	 * paused anyway or our source has already started.
-	 */
-	if (r->start_target && drbd_req_disk(pd->dev) == DRBD_D_UP_TO_DATE &&
-	    (pd->state.disk == DRBD_D_INCONSISTENT ||
-	     (drbd_pd_repl(pd) == DRBD_R_ESTABLISHED &&
-	      !drbd_repl_is_source(pd->last_conn) &&
-	      drbd_serves_bitmap_resync(pd->dev))))
-		return true;
-	/* Let the delay pass, and the earlier requests end. */
-	return r->start_direct &&
-	       (time_before(jiffies, r->start_due) || r->outstanding ||
-		(drbd_pd_repl(pd) == DRBD_R_AHEAD &&
-		 (r->requests || pd->in.unacked)));
 }
 
 /*
