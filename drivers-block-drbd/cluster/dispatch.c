@@ -138,16 +138,17 @@ static int drbd_rx_sync_param_88(struct drbd_connection *conn,
 static bool drbd_write_confirms_uuid(struct drbd_peer_device *pd)
 {
 	struct drbd_device *dev = pd->dev;
-	u64 followers, unconfirmed;
+	u64 followers = 0, unconfirmed;
 
 	guard(spinlock_irq)(&dev->res->st.lock);
-	followers = drbd_acking_peers(dev);
-	if (!(followers & drbd_node_mask(pd->conn->node_id)) ||
-	    drbd_req_disk(dev) != DRBD_D_UP_TO_DATE ||
-	    dev->res->cluster.had_two_primaries)
-		followers = 0;
+	if (pd->conn->conf.wire_protocol != DRBD_PROTOCOL_A &&
+	    drbd_req_disk(dev) == DRBD_D_UP_TO_DATE &&
+	    !dev->res->cluster.had_two_primaries)
+		followers = drbd_acking_peers(dev);
 	unconfirmed = dev->md_unconfirmed | dev->uuids.unreachable;
-	drbd_uuid_first_write(&dev->uuids, followers, pd->conn->in.dagtag.last);
+	if (followers || dev->uuids.unreachable)
+		drbd_uuid_first_write(&dev->uuids, followers,
+				      pd->conn->in.dagtag.last);
 	if (!(unconfirmed & ~drbd_uuid_unconfirmed_peers(&dev->uuids)))
 		return false;
 	dev->md_dirty = true;
