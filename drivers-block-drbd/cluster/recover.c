@@ -378,13 +378,10 @@ static noinline_for_stack bool drbd_recovery_due(struct drbd_device *dev)
  */
 static void drbd_move_lagged(struct drbd_device *dev, u64 uuid)
 {
-	int n;
+	u64 nodes;
 
-	for (n = 0; n < DRBD_NODES; n++) {
-		if (dev->lagged[n] &&
-		    drbd_uuid_equal(dev->lagged[n], dev->uuids.exposed))
-			dev->lagged[n] = uuid;
-	}
+	for (nodes = drbd_lagging_nodes(dev); nodes; nodes &= nodes - 1)
+		dev->lagged[__ffs64(nodes)] = uuid;
 }
 
 /*
