@@ -314,7 +314,7 @@ bool drbd_new_uuid_awaits_peers(struct drbd_device *dev);
 void drbd_new_uuid_used(struct drbd_device *dev, u64 uuid, u64 acked);
 void drbd_note_missed_write_84(struct drbd_device *dev);
 bool drbd_new_uuid_hold_bio(struct drbd_device *dev, struct bio *bio,
-			    u64 acked);
+			    unsigned long begun, u64 acked);
 void drbd_new_uuid_confirm_work(struct work_struct *work);
 u64 drbd_absent_disks(struct drbd_device *dev, enum drbd_disk least);
 void drbd_expose_later_uuid(struct drbd_device *dev);

@@ -389,9 +389,11 @@ void drbd_note_missed_write_84(struct drbd_device *dev)
  * After a crash, a generation that a peer has not confirmed may be reverted. So
  * if the superblock still lacks the confirmation of a peer in @acked, defer the
  * completion of @bio and return true. drbd_new_uuid_confirm_work() ends it once
- * the superblock has been written, or the disk has failed.
+ * the superblock has been written, or the disk has failed. That includes its
+ * I/O accounting, which was started at @begun.
  */
-bool drbd_new_uuid_hold_bio(struct drbd_device *dev, struct bio *bio, u64 acked)
+bool drbd_new_uuid_hold_bio(struct drbd_device *dev, struct bio *bio,
+			    unsigned long begun, u64 acked)
 {
 	lockdep_assert_held(&dev->res->st.lock);
 
@@ -399,6 +401,8 @@ bool drbd_new_uuid_hold_bio(struct drbd_device *dev, struct bio *bio, u64 acked)
 	if (!acked || drbd_req_disk(dev) != DRBD_D_UP_TO_DATE ||
 	    !(acked & ~drbd_uuid_unconfirmed_peers(&dev->uuids)))
 		return false;
+	if (bio_list_empty(&dev->confirm_bios))
+		dev->confirm_begun = begun;
 	bio_list_add(&dev->confirm_bios, bio);
 	queue_work(drbd_disk_wq, &dev->confirm_work);
 	return true;
@@ -409,10 +413,13 @@ void drbd_new_uuid_confirm_work(struct work_struct *work)
 	struct drbd_device *dev =
 		container_of(work, struct drbd_device, confirm_work);
 	struct bio_list bios = BIO_EMPTY_LIST;
+	unsigned long begun;
 	struct bio *bio;
 
-	scoped_guard(spinlock_irq, &dev->res->st.lock)
-		bio_list_merge_init(&bios, &dev->confirm_bios);
+	spin_lock_irq(&dev->res->st.lock);
+	bio_list_merge_init(&bios, &dev->confirm_bios);
+	begun = dev->confirm_begun;
+	spin_unlock_irq(&dev->res->st.lock);
 	drbd_md_sync(dev);
 	scoped_guard(spinlock_irq, &dev->res->st.lock) {
 		const struct drbd_io_state *io = drbd_io_state(dev);
@@ -422,12 +429,18 @@ void drbd_new_uuid_confirm_work(struct work_struct *work)
 			bio_list_for_each(bio, &bios)
 				bio->bi_status = BLK_STS_IOERR;
 		} else if (!io->quorate) {
+			/* The sectors are accounted by the retry. */
+			bio_list_for_each(bio, &bios)
+				bdev_end_io_acct(bio->bi_bdev, bio_op(bio), 0,
+						 begun);
 			bio_list_merge_init(&dev->waiting, &bios);
 			drbd_req_kick_waiting(dev);
 		}
 	}
-	while ((bio = bio_list_pop(&bios)))
+	while ((bio = bio_list_pop(&bios))) {
+		bio_end_io_acct(bio, begun);
 		bio_endio(bio);
+	}
 }
 
 /*

@@ -257,11 +257,12 @@ void drbd_req_end_master(struct drbd_req *req, blk_status_t status)
 	/* Keep the error of a part that was split off. */
 	if (status)
 		req->master->bi_status = status;
-	bio_end_io_acct(req->master, req->begun);
 	if (likely(!dev->md_unconfirmed) || status ||
-	    !drbd_new_uuid_hold_bio(dev, req->master,
-				    drbd_req_acked_peers(req)))
+	    !drbd_new_uuid_hold_bio(dev, req->master, req->begun,
+				    drbd_req_acked_peers(req))) {
+		bio_end_io_acct(req->master, req->begun);
 		bio_list_add(&dev->res->finished, req->master);
+	}
 	req->master = NULL;
 }
 

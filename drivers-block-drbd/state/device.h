@@ -134,6 +134,7 @@ struct drbd_read_counters {
  *   writes no longer wait for that; see drbd_new_uuid_awaits_peers() [S]
  * @confirm_work: stores changes of @uuids that were made in atomic context
  * @confirm_bios: writes whose completion waits for @confirm_work [S]
+ * @confirm_begun: jiffies when the first began; used to account them all [S]
  * @sb: the rest of the superblock [S]
  * @md_dirty: the superblock needs writing [S]
  * @md_up_to_date: the superblock on disk may have DRBD_MDF_WAS_UP_TO_DATE;
@@ -312,6 +313,7 @@ struct drbd_device {
 	u64 uuid_sent_at;
 	struct work_struct confirm_work;
 	struct bio_list confirm_bios;
+	unsigned long confirm_begun;
 	struct drbd_sb sb;
 	bool md_dirty;
 	bool md_up_to_date;
