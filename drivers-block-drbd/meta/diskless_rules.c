@@ -723,8 +723,8 @@ bool drbd_diskless_peer_behind(const struct drbd_uuids *ids,
  * The peer's disk state to assume on connect. With the UUID that this diskless
  * Primary exposes, the peer becomes UpToDate (see follow_diskless_primary())
  * but reports that only later. Writes until then must be replicated to it, not
- * marked out of sync. If it stays Outdated, next to a second Primary, the state
- * that it sends after every connect corrects this, and it refuses reads.
+ * marked out of sync. If it stays Outdated (see outdated_beside_primary()), the
+ * state that it sends after every connect corrects this, and it refuses reads.
  */
 enum drbd_disk drbd_diskless_peer_disk(const struct drbd_uuids *ids,
 				       const struct drbd_uuid_env *env,

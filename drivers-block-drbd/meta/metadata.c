@@ -195,6 +195,21 @@ static bool drbd_meets_us_diskless(struct drbd_peer_device *pd)
 }
 
 /*
+ * A disk that lags with protocol A is to stay Outdated until it is resynced;
+ * see drbd_must_stay_outdated(). If it does not, its P_STATE has to be checked.
+ */
+static bool drbd_peer_needs_resync(const struct drbd_peer_device *pd)
+{
+	const struct drbd_device *dev = pd->dev;
+	u64 lagged = dev->lagged[pd->conn->node_id];
+
+	return pd->conn->conf.wire_protocol == DRBD_PROTOCOL_A &&
+	       pd->conn->link.version >= 119 &&
+	       pd->state.disk == DRBD_D_OUTDATED && lagged &&
+	       drbd_uuid_equal(lagged, dev->uuids.exposed);
+}
+
+/*
  * Predict the peer's disk state once Connected, after the UUID comparison. A
  * disk that becomes UpToDate by connecting reports that only later, but must
  * get writes from the start.
@@ -214,8 +229,9 @@ void drbd_predict_peer_disk(struct drbd_peer_device *pd)
 	if (env.peer[node].uuids) {
 		disk = max(pd->hs_disk, pd->hs.peer_disk);
 		/* Don't resume I/O on a disk that may stay Outdated. */
-		if (drbd_meets_us_diskless(pd) ||
-		    drbd_uuid_data_accessible(&env))
+		if ((drbd_meets_us_diskless(pd) ||
+		     drbd_uuid_data_accessible(&env)) &&
+		    !drbd_peer_needs_resync(pd))
 			disk = drbd_diskless_peer_disk(&dev->uuids, &env, node,
 						       disk);
 		pd->hs_disk = disk;
