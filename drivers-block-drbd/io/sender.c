@@ -1106,8 +1106,8 @@ static void drbd_note_copies(struct drbd_device *dev, int node)
 
 /*
  * Has the connected peer got its data from a disk that we do not see? It has
- * just attached, or was resynced while we had no good peer. @last is the disk
- * state that it has reported before.
+ * just attached, was resynced while we had no good peer, or has ceased to be
+ * Outdated without a resync. @last is the disk state that it reported before.
  */
 bool drbd_peer_data_is_new(struct drbd_peer_device *pd, enum drbd_disk last)
 {
@@ -1120,6 +1120,10 @@ bool drbd_peer_data_is_new(struct drbd_peer_device *pd, enum drbd_disk last)
 		return true;
 	if (last > DRBD_D_OUTDATED || pd->state.disk <= DRBD_D_OUTDATED)
 		return false;
+	/* It may not know of our good peers; see drbd_must_stay_outdated(). */
+	if (last == DRBD_D_OUTDATED &&
+	    pd->conn->conf.wire_protocol == DRBD_PROTOCOL_A)
+		return true;
 	guard(spinlock_irq)(&st->lock);
 	d = drbd_states_dev(st, dev->volume);
 	return ((dev->copies | dev->cache_lost) & peer ||
