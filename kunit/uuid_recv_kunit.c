@@ -271,6 +271,25 @@ static void recv_passed_on_late_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_uuid_rotation_crossed(&f->ids, &f->env, 1));
 }
 
+/* Node 1 has got to A by way of B, which we have skipped. */
+static void recv_learn_ancestors_test(struct kunit *test)
+{
+	struct fixture *f = setup(test, 0, A);
+
+	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
+	f->env.had_two_primaries = true;
+	f->view[1].history[0] = B;
+	f->view[1].current_uuid = U;
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_learn_ancestors(&f->ids, &f->env));
+	f->view[1].current_uuid = A;
+	f->env.peer[1].disk = DRBD_D_OUTDATED;
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_learn_ancestors(&f->ids, &f->env));
+	f->env.peer[1].disk = DRBD_D_UP_TO_DATE;
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_learn_ancestors(&f->ids, &f->env));
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_in_history(f->ids.history, B));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_learn_ancestors(&f->ids, &f->env));
+}
+
 /*
  * Node 1 sends current UUID @told. @own is the local current or exposed UUID.
  * @todo omits DRBD_RECV_DETECT for a node with a disk; @proto defaults to 124.
@@ -1025,6 +1044,7 @@ static struct kunit_case recv_cases[] = {
 	KUNIT_CASE(recv_fork_test),
 	KUNIT_CASE(recv_overtaken_test),
 	KUNIT_CASE(recv_passed_on_late_test),
+	KUNIT_CASE(recv_learn_ancestors_test),
 	KUNIT_CASE_PARAM(recv_received_test, received_gen_params),
 	KUNIT_CASE(recv_target_claims_test),
 	KUNIT_CASE(recv_stale_reaction_test),

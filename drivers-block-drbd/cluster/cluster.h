@@ -325,7 +325,6 @@ void drbd_reconcile_wait_recheck(struct drbd_resource *res);
 int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag);
 void drbd_ping_weak_primaries(struct drbd_connection *conn, u64 weak);
 void drbd_decline_crossed_uuid(struct drbd_device *dev, u64 uuid);
-void drbd_note_skipped_uuid(struct drbd_peer_device *pd, u64 last);
 bool drbd_ping_weak_voters(struct drbd_peer_device *pd, u64 weak);
 bool drbd_must_meet_disk_first(struct drbd_peer_device *pd);
 bool drbd_must_stay_outdated(struct drbd_peer_device *pd);

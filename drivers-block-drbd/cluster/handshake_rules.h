@@ -159,6 +159,8 @@ unsigned int drbd_uuid_received(const struct drbd_uuids *ids,
 unsigned int drbd_uuid_received_current(struct drbd_uuids *ids,
 					struct drbd_uuid_env *env, int from,
 					u64 uuid, u64 *weak);
+bool drbd_uuid_learn_ancestors(struct drbd_uuids *ids,
+			       const struct drbd_uuid_env *env);
 bool drbd_uuid_generations_tied(const struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, int from);
 bool drbd_uuid_rotation_crossed(const struct drbd_uuids *ids,

@@ -338,6 +338,53 @@ static bool uuid_rotation_forks(const struct drbd_uuids *ids,
 	return left && !drbd_uuid_equal(left, view->current_uuid);
 }
 
+/* The view of @node, if its disk and ours both get all writes, or else NULL */
+static const struct drbd_peer_uuids *mirror_view(const struct drbd_uuid_env *env,
+						 int node)
+{
+	const struct drbd_uuid_peer *peer = &env->peer[node];
+
+	if (env->disk != DRBD_D_UP_TO_DATE || peer->disk != env->disk ||
+	    peer->repl != DRBD_R_ESTABLISHED)
+		return NULL;
+	return peer->uuids;
+}
+
+static bool learn_ancestor(struct drbd_uuids *ids, u64 uuid)
+{
+	return drbd_uuid_is_behind(ids, uuid) &&
+	       drbd_uuid_push_history(ids, uuid);
+}
+
+/*
+ * The UUIDs of two Primaries arrive in any order, or not at all, so a disk can
+ * skip one. It must know that ancestor all the same: not to adopt it when it
+ * arrives late, and to resync a disk that was left with it. So add to the
+ * history what the peers of our generation know. Leave out their older entries,
+ * which we may have dropped already. Returns true if the history has changed.
+ */
+bool drbd_uuid_learn_ancestors(struct drbd_uuids *ids,
+			       const struct drbd_uuid_env *env)
+{
+	bool changed = false;
+	int n, i;
+
+	for (n = 0; env->had_two_primaries && n < DRBD_NODES; n++) {
+		const struct drbd_peer_uuids *view = mirror_view(env, n);
+
+		if (!view || view->flags & DRBD_UUID_FLAG_SYNC_TARGET ||
+		    !drbd_uuid_equal(view->current_uuid, ids->current_uuid))
+			continue;
+		for (i = DRBD_PREVIOUS_UUIDS - 1; i >= 0; i--)
+			changed |= learn_ancestor(ids, view->history[i]);
+		for (i = 0; i < DRBD_NODES; i++) {
+			if (drbd_peer_listed_nodes(view) & drbd_node_mask(i))
+				changed |= learn_ancestor(ids, view->bitmap[i]);
+		}
+	}
+	return changed;
+}
+
 /*
  * With more than two rotations at once, two disks that got the same writes can
  * each have the other's current UUID in their history. Is that so with @from?
@@ -347,8 +394,7 @@ bool drbd_uuid_generations_tied(const struct drbd_uuids *ids,
 {
 	const struct drbd_uuid_peer *peer = &env->peer[from];
 
-	return env->disk == DRBD_D_UP_TO_DATE && peer->disk == env->disk &&
-	       peer->repl == DRBD_R_ESTABLISHED &&
+	return mirror_view(env, from) &&
 	       drbd_peer_is_past(peer, ids->current_uuid) &&
 	       !drbd_uuid_equal(ids->slots[from].uuid,
 				peer->uuids->current_uuid) &&

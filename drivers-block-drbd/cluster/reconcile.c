@@ -704,27 +704,6 @@ void drbd_decline_crossed_uuid(struct drbd_device *dev, u64 uuid)
 }
 
 /*
- * The peer has gone from @last to our generation. @last may be from a second
- * Primary that was lost before we got it. Add it to the history, or that node
- * would be a sync target of the peer, but have a split brain with us.
- */
-void drbd_note_skipped_uuid(struct drbd_peer_device *pd, u64 last)
-{
-	struct drbd_device *dev = pd->dev;
-	struct drbd_uuids *ids = &dev->uuids;
-
-	guard(spinlock_irq)(&dev->res->st.lock);
-	if (dev->res->cluster.had_two_primaries &&
-	    drbd_pd_repl(pd) == DRBD_R_ESTABLISHED &&
-	    drbd_req_disk(dev) == DRBD_D_UP_TO_DATE &&
-	    pd->state.disk == DRBD_D_UP_TO_DATE &&
-	    drbd_uuid_equal(pd->uuids.current_uuid, ids->current_uuid) &&
-	    drbd_uuid_is_behind(ids, last) &&
-	    drbd_peer_has_uuid(&pd->uuids, last))
-		dev->md_dirty |= drbd_uuid_push_history(ids, last);
-}
-
-/*
  * The diskless Primary @pd starts a generation without the @weak nodes. If these
  * have most of the disks, it may rely on the votes that they give us. One that
  * misses the new UUID could make up a quorum with a stale disk, so check that

@@ -77,18 +77,13 @@ static void drbd_send_uuids_to_nodes(struct drbd_device *dev, u64 nodes)
 	drbd_send_uuids_to_connected(dev, nodes, 0, 0, 0);
 }
 
-/* Has the successor of @uuid, from another Primary, arrived here first? */
+/* Has a successor of @uuid, from another Primary, arrived here first? */
 static bool drbd_uuid_overtaken(const struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, u64 uuid)
 {
-	const struct drbd_uuid_peer *creator = &env->peer[ids->creator];
-
-	return env->disk == DRBD_D_UP_TO_DATE && creator->uuids &&
-	       creator->role == DRBD_ROLE_PRIMARY &&
-	       drbd_uuid_equal(creator->uuids->current_uuid,
-			       ids->current_uuid) &&
+	return env->had_two_primaries && env->disk == DRBD_D_UP_TO_DATE &&
 	       !drbd_uuid_equal(uuid, ids->current_uuid) &&
-	       drbd_peer_has_uuid(creator->uuids, uuid);
+	       drbd_uuid_known(ids, uuid);
 }
 
 /*
@@ -177,7 +172,6 @@ static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 	struct drbd_new_current_result r = { .views_only = true };
 	struct drbd_uuid_env env;
 	u64 behind, ours, theirs, next = uuid;
-	bool follows;
 
 	spin_lock_irq(&st->lock);
 	drbd_volume_uuid_env(dev, &env);
@@ -201,9 +195,8 @@ static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 	 * A peer that had our UUID has not crossed it. If its disk has failed,
 	 * that may have ours, and @uuid is what leaves it behind.
 	 */
-	follows = drbd_multi_primary(dev->res) && last &&
-		  drbd_uuid_equal(last, dev->uuids.current_uuid);
-	if (follows)
+	if (drbd_multi_primary(dev->res) && last &&
+	    drbd_uuid_equal(last, dev->uuids.current_uuid))
 		ours &= ~drbd_node_mask(pd->conn->node_id);
 	if (behind)
 		next = get_random_u64();
@@ -242,14 +235,7 @@ static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 		else
 			dev->uuid_sender = 0;
 	}
-	/*
-	 * The other Primary may yet pass on @last. drbd_uuid_overtaken() needs
-	 * it in the peer's history, which P_CURRENT_UUID does not carry.
-	 */
-	if (follows && drbd_uuid_equal(uuid, dev->uuids.current_uuid)) {
-		pd->uuids.current_uuid = last;
-		drbd_peer_uuids_advance(&pd->uuids, uuid);
-	}
+	dev->md_dirty |= drbd_uuid_learn_ancestors(&dev->uuids, &env);
 	spin_unlock_irq(&st->lock);
 	if (r.outdate)
 		drbd_outdate_disk(dev, "peer-uuids");
@@ -832,6 +818,8 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 	    !pd->uuids.dirty_bits && !connecting && !dev->outdated)
 		sp->old.got_stable = true;
 	todo = drbd_uuid_received(&dev->uuids, &env, node, &ctx);
+	if (!connecting)
+		dev->md_dirty |= drbd_uuid_learn_ancestors(&dev->uuids, &env);
 	return drbd_adjust_uuid_actions(pd, &env, got, todo);
 }
 
@@ -1186,7 +1174,7 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
 	struct drbd_device *dev = pd->dev;
 	bool connecting, flush;
 	unsigned int todo;
-	u64 tell, last;
+	u64 tell;
 
 	if (!drbd_peer_uuids_expected(pd->conn, &connecting))
 		return 0;
@@ -1197,7 +1185,6 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
 	if (!connecting && !drbd_wait_uuids_unfrozen(pd))
 		return -EINTR;
 	spin_lock_irq(&dev->res->st.lock);
-	last = pd->uuids.current_uuid;
 	todo = drbd_store_peer_uuids(pd, uuids, connecting, &flush);
 	if (todo & DRBD_RECV_EXPOSE_LATER)
 		dev->exposed_later = uuids->current_uuid;
@@ -1225,7 +1212,6 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
 	if (todo & DRBD_RECV_NEW_CURRENT)
 		drbd_adopt_new_current_uuid(pd, uuids->current_uuid,
 					    uuids->node_mask, 0);
-	drbd_note_skipped_uuid(pd, last);
 	if (todo & DRBD_RECV_OUTDATE)
 		drbd_outdate_disk(dev, "peer-uuids");
 	if (todo & DRBD_RECV_DETECT)
