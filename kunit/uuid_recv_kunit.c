@@ -290,6 +290,26 @@ static void recv_learn_ancestors_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_uuid_learn_ancestors(&f->ids, &f->env));
 }
 
+/* Node 1 has merged A and B. */
+static void recv_merged_test(struct kunit *test)
+{
+	struct fixture *f = setup(test, 0, A);
+	u64 weak;
+
+	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
+	f->env.had_two_primaries = true;
+	f->view[1].current_uuid = A + B;
+	f->view[1].bitmap[3] = A;
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_merged_by(&f->ids, &f->env, 1, &weak));
+	f->ids.history[0] = B;
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_merged_by(&f->ids, &f->env, 1, &weak));
+	KUNIT_EXPECT_EQ(test, weak, BIT(3));
+
+	/* It has left us behind. */
+	f->view[1].bitmap[0] = A;
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_merged_by(&f->ids, &f->env, 1, &weak));
+}
+
 /*
  * Node 1 sends current UUID @told. @own is the local current or exposed UUID.
  * @todo omits DRBD_RECV_DETECT for a node with a disk; @proto defaults to 124.
@@ -1045,6 +1065,7 @@ static struct kunit_case recv_cases[] = {
 	KUNIT_CASE(recv_overtaken_test),
 	KUNIT_CASE(recv_passed_on_late_test),
 	KUNIT_CASE(recv_learn_ancestors_test),
+	KUNIT_CASE(recv_merged_test),
 	KUNIT_CASE_PARAM(recv_received_test, received_gen_params),
 	KUNIT_CASE(recv_target_claims_test),
 	KUNIT_CASE(recv_stale_reaction_test),

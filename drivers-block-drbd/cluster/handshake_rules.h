@@ -161,6 +161,8 @@ unsigned int drbd_uuid_received_current(struct drbd_uuids *ids,
 					u64 uuid, u64 *weak);
 bool drbd_uuid_learn_ancestors(struct drbd_uuids *ids,
 			       const struct drbd_uuid_env *env);
+bool drbd_uuid_merged_by(const struct drbd_uuids *ids,
+			 const struct drbd_uuid_env *env, int node, u64 *weak);
 bool drbd_uuid_generations_tied(const struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, int from);
 bool drbd_uuid_rotation_crossed(const struct drbd_uuids *ids,

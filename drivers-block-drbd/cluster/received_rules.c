@@ -386,6 +386,31 @@ bool drbd_uuid_learn_ancestors(struct drbd_uuids *ids,
 }
 
 /*
+ * Whether a disk merges two crossing UUIDs depends on what it knows when they
+ * arrive. Has @node taken the sum of two that we got too, without leaving us
+ * behind? If so, @weak returns the nodes that it has left behind.
+ */
+bool drbd_uuid_merged_by(const struct drbd_uuids *ids,
+			 const struct drbd_uuid_env *env, int node, u64 *weak)
+{
+	const struct drbd_peer_uuids *view = mirror_view(env, node);
+	u64 own = ids->current_uuid & ~DRBD_UUID_PRIMARY;
+	int n;
+
+	if (!env->had_two_primaries || !view || view->bitmap[ids->self] ||
+	    !drbd_peer_has_uuid(view, own) ||
+	    !drbd_uuid_is_behind(ids, view->current_uuid))
+		return false;
+	*weak = 0;
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (view->bitmap[n] &&
+		    !drbd_uuid_equal(view->bitmap[n], view->current_uuid))
+			*weak |= drbd_node_mask(n);
+	}
+	return drbd_uuid_known(ids, view->current_uuid - own);
+}
+
+/*
  * With more than two rotations at once, two disks that got the same writes can
  * each have the other's current UUID in their history. Is that so with @from?
  */

@@ -163,6 +163,36 @@ static u64 drbd_uuid_left_by_one(struct drbd_peer_device *pd,
 	       (disks & weak & drbd_uuid_failing_creator(pd, env));
 }
 
+/* No Primary announces a sum, so take it from a peer. Returns whom to tell. */
+static noinline_for_stack u64 drbd_adopt_merged_uuid(struct drbd_device *dev)
+{
+	struct drbd_new_current_result r;
+	struct drbd_uuid_env env;
+	u64 weak;
+	int n;
+
+	guard(spinlock_irq)(&dev->res->st.lock);
+	drbd_volume_uuid_env(dev, &env);
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (drbd_uuid_merged_by(&dev->uuids, &env, n, &weak))
+			break;
+	}
+	if (n == DRBD_NODES || __drbd_uuids_frozen(dev))
+		return 0;
+	drbd_uuid_received_new_current(&dev->uuids, &env,
+				       env.peer[n].uuids->current_uuid, weak,
+				       drbd_device_peer(dev, n)->conn->in.dagtag.last,
+				       get_random_u64(), &r);
+	if (r.views_only)
+		return 0;
+	/* We do not know which absent nodes have got it. */
+	dev->uuids.attached = dev->uuids.current_uuid;
+	dev->uuids.creator = dev->uuids.self;
+	dev->uuid_sender = 0;
+	dev->md_dirty = true;
+	return r.tell;
+}
+
 /* @last is the UUID that the peer had sent before P_CURRENT_UUID, or 0. */
 static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 					u64 weak, u64 last)
@@ -239,6 +269,7 @@ static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 	spin_unlock_irq(&st->lock);
 	if (r.outdate)
 		drbd_outdate_disk(dev, "peer-uuids");
+	r.tell |= drbd_adopt_merged_uuid(dev);
 	/* Peers take our UUIDs as proof that the new one is on disk. */
 	drbd_md_sync(dev);
 	/*
@@ -1217,6 +1248,7 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
 	if (todo & DRBD_RECV_DETECT)
 		drbd_detect_finished_resyncs(pd);
 	tell = drbd_multi_primary(dev->res) ? drbd_break_uuid_tie(pd) : 0;
+	tell |= drbd_adopt_merged_uuid(dev);
 	drbd_md_sync(dev);
 	drbd_send_uuids_to_nodes(dev, tell);
 	if (todo & DRBD_RECV_EXPOSE)
