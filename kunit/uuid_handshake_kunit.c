@@ -730,6 +730,33 @@ static void handshake_last_disk_test(struct kunit *test)
 	}
 }
 
+/* A third disk (bit 0) delays the report at first (bit 1), or next to a Primary (bit 2). */
+static void handshake_crossed_test(struct kunit *test)
+{
+	unsigned int i;
+
+	for (i = 0; i < 8; i++) {
+		const struct hs_row row = { "", XD, .disk = { OUT, OUT }, .peer_unstable = i & 4 };
+		struct drbd_handshake *h = make_handshake(test, &row);
+		struct drbd_peer_uuids *view = kunit_kzalloc(test, sizeof(*view), GFP_KERNEL);
+		struct drbd_uuids *ids = kunit_kzalloc(test, sizeof(*ids), GFP_KERNEL);
+		struct drbd_handshake_result r;
+
+		KUNIT_ASSERT_TRUE(test, view && ids);
+		*ids = *h->c.ids;
+		*view = *h->c.view;
+		ids->slots[5].flags = i & 1 ? DRBD_MDF_HAVE_BITMAP : 0;
+		view->bitmap[5] = 0;
+		h->c.ids = ids;
+		h->c.view = view;
+		h->c.connecting = true;
+		h->two_primaries = true;
+		h->early = i & 2;
+		drbd_uuid_handshake(h, &r);
+		KUNIT_EXPECT_EQ_MSG(test, r.outcome, i & 1 && i & 6 ? RETRY : DISC, "case %u", i);
+	}
+}
+
 /* A newer peer waits if it has bits (bit 0), or for the last disk (bit 1). */
 static void handshake_newer_peer_test(struct kunit *test)
 {
@@ -1360,6 +1387,7 @@ static struct kunit_case handshake_cases[] = {
 	KUNIT_CASE(handshake_fenced_unused_test),
 	KUNIT_CASE(handshake_invalidated_unused_test),
 	KUNIT_CASE(handshake_last_disk_test),
+	KUNIT_CASE(handshake_crossed_test),
 	KUNIT_CASE(handshake_newer_peer_test),
 	KUNIT_CASE(handshake_ring_test),
 	KUNIT_CASE_PARAM(handshake_now_test, now_gen_params),

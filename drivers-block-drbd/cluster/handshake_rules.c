@@ -1028,6 +1028,29 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 	r->d.strategy = DRBD_RETRY_CONNECT;
 }
 
+/*
+ * If the new UUIDs of two Primaries cross, each can be left on a disk that has
+ * missed the other. A third disk, which neither of the two has left behind, may
+ * have got both. It is going to resync them, which can take until they are
+ * stable, and a moment longer.
+ */
+static bool third_disk_may_have_both(const struct drbd_handshake *h)
+{
+	const struct drbd_uuid_compare_input *c = &h->c;
+	bool stable = h->stable && c->view->flags & DRBD_UUID_FLAG_STABLE;
+
+	if (!h->two_primaries || h->dry_run || h->sb.always || c->proto < 124 ||
+	    (c->flags | c->view->flags) & DRBD_UUID_FLAG_DISCARD_MY_DATA)
+		return false;
+	/* A split brain with a disk that is in use is real. */
+	if (max(h->disk, h->peer_disk) == DRBD_D_UP_TO_DATE &&
+	    (!c->connecting || h->role == DRBD_ROLE_PRIMARY ||
+	     h->peer_role == DRBD_ROLE_PRIMARY))
+		return false;
+	return third_disk_on_both_sides(c) &&
+	       (!stable || (c->connecting && h->early));
+}
+
 static void handshake_decide(const struct drbd_handshake *h,
 			     struct drbd_handshake_result *r)
 {
@@ -1038,6 +1061,9 @@ static void handshake_decide(const struct drbd_handshake *h,
 	if (mismatch_is_inconclusive(h, r->d.strategy))
 		r->d.strategy = DRBD_RETRY_CONNECT;
 	revert_unused_generation(h, r);
+	if (r->d.strategy == DRBD_SPLIT_BRAIN_DISCONNECT &&
+	    third_disk_may_have_both(h))
+		r->d.strategy = DRBD_RETRY_CONNECT;
 	if (!drbd_strategy_determined(r->d.strategy) &&
 	    !is_split_brain(r->d.strategy))
 		return;
