@@ -178,6 +178,42 @@ static bool drbd_mirror_keeps_tie(struct drbd_peer_device *pd,
 	       env->disk == pd->state.disk;
 }
 
+/*
+ * This disk has the last writes of a lost Primary, and its asynchronous peer has
+ * marked blocks for it. A disk that lags may have overwritten those, even if the
+ * two of us were in sync before.
+ */
+static bool drbd_peer_may_pass_on_lag(struct drbd_peer_device *pd)
+{
+	const struct drbd_state_dev *sd = drbd_req_state(pd->dev);
+
+	return (sd->md_flags & DRBD_MDF_SYNC_MIRROR || sd->old.crashed_primary) &&
+	       drbd_crash_outranks_disks(pd->conn) && pd->uuids.dirty_bits &&
+	       pd->uuids.flags & DRBD_UUID_FLAG_STABLE &&
+	       pd->state.role != DRBD_ROLE_PRIMARY &&
+	       pd->dev->res->st.s.old.role != DRBD_ROLE_PRIMARY &&
+	       drbd_uuid_equal(pd->uuids.current_uuid,
+			       pd->dev->uuids.current_uuid);
+}
+
+/*
+ * Call with the UUIDs of a connected peer. If they end its resync from a third
+ * node, a comparison or a recheck could make it our source. Only a handshake
+ * lets a mirror prevail, so reconnect instead and return true.
+ */
+bool drbd_reconnect_as_mirror(struct drbd_peer_device *pd)
+{
+	scoped_guard(spinlock_irq, &pd->dev->res->st.lock) {
+		if (drbd_pd_repl(pd) == DRBD_R_OFF ||
+		    drbd_pd_state(pd)->old.disk != DRBD_D_INCONSISTENT ||
+		    pd->uuids.flags & DRBD_UUID_FLAG_INCONSISTENT ||
+		    !drbd_peer_may_pass_on_lag(pd))
+			return false;
+	}
+	drbd_reconnect(pd->conn, "the source of the peer may have lacked writes");
+	return true;
+}
+
 static void drbd_maybe_withdraw_claim(struct drbd_peer_device *pd,
 				      const struct drbd_uuid_env *env)
 {
@@ -253,6 +289,11 @@ bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 	if (!env.peer[node].uuids)
 		return false;
 	flags = drbd_volume_uuid_flags(pd);
+	/* drbd_mirror_outranks() takes a bit. */
+	if (!drbd_strategy_is_source(pd->hs.d.strategy) &&
+	    !(pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY) &&
+	    env.disk == DRBD_D_UP_TO_DATE && drbd_peer_may_pass_on_lag(pd))
+		drbd_oos_update_peer(dev, node, 0, SECTOR_SIZE, true);
 	/* Keep our data if the winner of a split brain has lost its own. */
 	if (!drbd_peer_has_uuid(&pd->uuids, dev->winner_uuid))
 		dev->discarded_for &= ~drbd_node_mask(node);

@@ -1230,6 +1230,8 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
 	}
 	if (todo & DRBD_RECV_FORK)
 		return -EAGAIN;
+	if (drbd_reconnect_as_mirror(pd))
+		return 0;
 	if (flush)
 		drbd_flush_send(dev->res);
 	if (todo & DRBD_RECV_ABORT_WEAK)

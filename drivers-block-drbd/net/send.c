@@ -494,7 +494,7 @@ static noinline_for_stack bool drbd_device_is_stable(struct drbd_device *dev)
 }
 
 /* Does CRASHED_PRIMARY make us the source whatever the disk states are? */
-static bool drbd_crash_outranks_disks(const struct drbd_connection *conn)
+bool drbd_crash_outranks_disks(const struct drbd_connection *conn)
 {
 	return conn->conf.wire_protocol != DRBD_PROTOCOL_C &&
 	       conn->link.version >= 121;
