@@ -245,8 +245,7 @@ static void drbd_maybe_withdraw_claim(struct drbd_peer_device *pd,
 			dev->forgotten &= ~drbd_node_mask(node);
 	} else if (dev->synced & drbd_node_mask(node) &&
 		   drbd_uuid_stable(env) && drbd_peer_outlived_us(pd, env)) {
-		dev->synced &= ~drbd_node_mask(node);
-		dev->crash_owed |= drbd_node_mask(node);
+		pd->outlived = true;
 	}
 }
 
@@ -307,6 +306,8 @@ bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 	/* If blocks differ, trust the peer: our disk may be from a snapshot. */
 	pd->resync.lacks |= pd->no_claim && drbd_peer_outlived_us(pd, &env) &&
 			    !(dev->uncompared & drbd_node_mask(node));
+	/* Against any other peer, CRASHED_PRIMARY would make us the source. */
+	pd->outlived &= drbd_peer_outlived_us(pd, &env);
 	drbd_maybe_withdraw_claim(pd, &env);
 	return flags != drbd_volume_uuid_flags(pd);
 }

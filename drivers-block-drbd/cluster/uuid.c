@@ -1091,6 +1091,7 @@ static void drbd_check_after_connect(struct drbd_peer_device *pd)
 	      drbd_req_state(pd->dev)->old.disk >= DRBD_D_OUTDATED;
 	pd->detect_due = false;
 	pd->no_claim &= !connected;
+	pd->outlived &= !connected;
 	spin_unlock_irq(&st->lock);
 	if (due)
 		drbd_detect_finished_resyncs(pd);

@@ -509,7 +509,8 @@ bool drbd_owes_crash_resync(struct drbd_peer_device *pd, bool connecting)
 	int node = pd->conn->node_id;
 
 	return st->s.dev[d].old.crashed_primary ||
-	       (connecting && dev->crash_owed & drbd_node_mask(node) &&
+	       (connecting &&
+		(dev->crash_owed & drbd_node_mask(node) || pd->outlived) &&
 		drbd_oos_from_writes(dev, node));
 }
 
@@ -675,7 +676,7 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 		.attach = attach,
 		.orphaned = (dev->orphaned | dev->left_out) & peer &&
 			    !pd->lost.sent && !pd->no_claim,
-		.synced = dev->synced & peer && !pd->no_claim,
+		.synced = dev->synced & peer && !pd->no_claim && !pd->outlived,
 		.settled = dev->settled & peer || yields,
 	};
 

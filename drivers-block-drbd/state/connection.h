@@ -590,6 +590,7 @@ struct drbd_connection {
  * @claim_later: ask drbd_uuid_claims_newer() again once the peer is stable
  * @discard_uuid: our current UUID at the connect command or the next attach
  * @no_claim: handshake: our bits for the peer are left to a recheck
+ * @outlived: handshake: we yield to the peer; see drbd_peer_outlived_us()
  * @mirror_yields: handshake: DRBD_MDF_SYNC_MIRROR does not count for this peer
  * @mirror_until: when that begins, in jiffies, or 0
  * @lost_primaries: our Primaries that the peer has reported as lost [S]
@@ -667,6 +668,7 @@ struct drbd_peer_device {
 	bool claim_later;
 	u64 discard_uuid;
 	bool no_claim;
+	bool outlived;
 	bool mirror_yields;
 	unsigned long mirror_until;
 	u64 lost_primaries;

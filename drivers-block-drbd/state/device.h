@@ -179,7 +179,7 @@ struct drbd_read_counters {
  * @refused: bios that a peer refused while it counted as UpToDate [S]
  * @refused_work: moves @refused to @waiting, and has that checked again
  * @crash_owed: mask of peers that may differ because we crashed as Primary, or
- *   restarted while they stayed up [S]
+ *   won a tie as a mirror [S]
  * @orphaned: peers that may lack writes of a lost Primary [S]
  * @lagged: by node id, the generation of which it may lack completed writes [S]
  * @unflushed: likewise, but only if it has lost its write cache [S]
