@@ -504,6 +504,8 @@ drbd_resync_finish_state_change(struct drbd_peer_device *pd, u64 outdated,
 	st->s.dev[d].new.disk = result.disk;
 	if (result.flags & DRBD_FINISH_INHERIT)
 		dev->crash_owed = ~drbd_node_mask(pd->conn->node_id);
+	else if (input->target && !input->source_crashed && dev->remote_copy)
+		dev->crash_owed = 0;
 	if (result.flags & DRBD_FINISH_CRASHED)
 		st->s.dev[d].new.crashed_primary = true;
 	if (input->target) {
