@@ -30,6 +30,12 @@ static void read_candidate_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_read_candidate(&peers, &left), 1);
 	peers.c = BIT_ULL(3);
 	KUNIT_EXPECT_EQ(test, drbd_read_candidate(&peers, &left), 3);
+	/* a sync source is preferred, but not to a stronger protocol */
+	peers.source = BIT_ULL(2);
+	KUNIT_EXPECT_EQ(test, drbd_read_candidate(&peers, &left), 3);
+	peers.c = 0;
+	KUNIT_EXPECT_EQ(test, drbd_read_candidate(&peers, &left), 2);
+	KUNIT_EXPECT_EQ(test, drbd_read_candidate(&peers, &left), 2);
 }
 
 static void read_stripe_test(struct kunit *test)

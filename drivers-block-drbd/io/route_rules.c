@@ -74,7 +74,9 @@ enum drbd_write_send_mode drbd_route_write(const struct drbd_pd_vals *pd)
  *
  * A read may go to any replica with current data. Peers with a weaker protocol
  * may lag behind completed writes until the next barrier, so those with the
- * strongest protocol are preferred and share the load.
+ * strongest protocol are preferred and share the load. Among those, the source
+ * of a resync comes first: the others may differ from it in the unfinished
+ * writes of a lost Primary, and the local disk is going to have its data.
  */
 
 /* log2 of the smallest stripe, in sectors */
@@ -89,6 +91,8 @@ int drbd_read_candidate(const struct drbd_read_peers *peers, u64 *left)
 	u64 mask = peers->c ?: peers->b ?: peers->a;
 	int node;
 
+	if (mask & peers->source)
+		mask &= peers->source;
 	if (mask & *left)
 		mask &= *left;
 	if (!mask)

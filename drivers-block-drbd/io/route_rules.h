@@ -50,6 +50,7 @@ struct drbd_read_peers {
 	u64 c;
 	u64 b;
 	u64 a;
+	u64 source;	/* those that resync the local disk, or are about to */
 };
 
 int drbd_read_candidate(const struct drbd_read_peers *peers, u64 *left);

@@ -854,6 +854,9 @@ static int drbd_read_pick_peer(struct drbd_req *req, bool local)
 			peers.b |= drbd_node_mask(i);
 		else
 			peers.c |= drbd_node_mask(i);
+		if (sp->old.repl == DRBD_R_SYNC_TARGET ||
+		    sp->old.repl == DRBD_R_WF_BITMAP_T)
+			peers.source |= drbd_node_mask(i);
 	}
 	peer = drbd_read_candidate(&peers, &left);
 	if (peer == DRBD_NO_NODE)
