@@ -393,6 +393,14 @@ static bool has_newest_alone(const struct node *n, int vol)
 static u32 raised[ARRAY_SIZE(forked)];	/* nodes promoted from Consistent since the cluster was last whole */
 static u32 raised_without[ARRAY_SIZE(forked)];	/* those that such a promotion has left behind */
 
+static bool sees_data(const struct node *n, int vol)
+{
+	for_each_id(peer, n->view.connected)
+		if (replicates_to(n, vol, peer))
+			return true;
+	return n->view.vol[vol].disk == DRBD_D_UP_TO_DATE;
+}
+
 static void observe_volume(struct node *n, int v)
 {
 	const struct volume_view *view = &n->view.vol[v];
@@ -415,6 +423,7 @@ static void observe_volume(struct node *n, int v)
 	r->lowered |= r->good_since && (view->disk == DRBD_D_OUTDATED || view->disk == DRBD_D_INCONSISTENT);
 	r->good_since = good(n, v) ? r->good_since ?: moment() : 0;
 	r->no_quorum_since = view->quorum ? 0 : r->no_quorum_since ?: sim_now() + 1;
+	r->no_data_since = PROTOCOL == DRBD_PROTOCOL_A && n->view.primary && !sees_data(n, v) ? r->no_data_since ?: sim_now() + 1 : 0;
 }
 
 /* No barrier will come any more for the last writes of @peer. */
@@ -1161,7 +1170,7 @@ static void check_not_merged(const struct io *w)
 static void check_write(struct io *w)
 {
 	struct node *n = w->life->node;
-	u64 no_quorum_since = n->vol[w->vol].no_quorum_since;
+	u64 no_quorum_since = n->vol[w->vol].no_quorum_since, no_data_since = n->vol[w->vol].no_data_since;
 	bool kept = PROTOCOL != DRBD_PROTOCOL_C, hit = false, late = w->start_time > no_quorum_since || w->kind == IO_DISCARD;
 
 	world.count[N_WRITES]++;
@@ -1189,6 +1198,11 @@ static void check_write(struct io *w)
 			w->expected |= 1U << peer;
 		else if (world.res_opts.quorum && !no_disk(world.node[peer], w->vol))
 			in_minority[w->vol] |= !majority_of_disks(w->vol, good_disks_of(n, w->vol));
+	/* It succeeds once it is sent. The report that the last good disk has failed can come before the application is told. */
+	if (w->start_time < no_data_since && sim_now() < no_data_since + MSEC)
+		for_each_id(id, w->offered & n->view.connected)
+			if (world.node[id]->life && world.node[id]->view.vol[w->vol].disk <= DRBD_D_FAILED)
+				w->expected |= 1U << id;
 	for_each_id(id, w->expected)
 		if (world.node[id]->vol[w->vol].faulty || (world.node[id]->life && world.node[id]->view.vol[w->vol].disk <= DRBD_D_FAILED))
 			w->failing |= 1U << id;

@@ -91,6 +91,7 @@ struct replica {
 	u64 hit;			/* moment of the last fault or crash */
 	u64 good_since;			/* moment since which it is UpToDate */
 	u64 no_quorum_since;		/* a time, or 0 */
+	u64 no_data_since;		/* likewise; as a Primary with protocol A */
 };
 
 struct drbd_net_conf link_conf(int a, int b);
