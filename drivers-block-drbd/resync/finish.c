@@ -416,6 +416,20 @@ static void drbd_resync_end_paused(struct drbd_device *dev, int d, u32 flags)
 	}
 }
 
+/*
+ * We have got the last writes of a crashed Primary. A remote disk only stands in
+ * for the mirror from now on: until here, it could have finished from a
+ * neighbor that lags.
+ */
+static void drbd_resync_inherit(struct drbd_peer_device *pd)
+{
+	pd->dev->crash_owed = ~drbd_node_mask(pd->conn->node_id);
+	if (pd->conn->conf.wire_protocol == DRBD_PROTOCOL_C)
+		return;
+	pd->dev->remote_copy = true;
+	drbd_req_state(pd->dev)->md_flags |= DRBD_MDF_SYNC_MIRROR;
+}
+
 /* Reassess the peers' disk states against our new data generation. */
 static noinline_for_stack void
 drbd_resync_reassess_peers(struct drbd_device *dev, int d, u64 outdated)
@@ -502,10 +516,12 @@ drbd_resync_finish_state_change(struct drbd_peer_device *pd, u64 outdated,
 	/* The P_STATE that reports the end is not otherwise processed. */
 	sp->new.resync_susp_peer = pd->state.aftr_isp || pd->state.user_isp;
 	st->s.dev[d].new.disk = result.disk;
-	if (result.flags & DRBD_FINISH_INHERIT)
-		dev->crash_owed = ~drbd_node_mask(pd->conn->node_id);
-	else if (input->target && !input->source_crashed && dev->remote_copy)
+	if (result.flags & DRBD_FINISH_INHERIT) {
+		drbd_resync_inherit(pd);
+	} else if (input->target && !input->source_crashed && dev->remote_copy) {
 		dev->crash_owed = 0;
+		st->s.dev[d].md_flags &= ~DRBD_MDF_SYNC_MIRROR;
+	}
 	if (result.flags & DRBD_FINISH_CRASHED)
 		st->s.dev[d].new.crashed_primary = true;
 	if (input->target) {

@@ -818,17 +818,16 @@ static bool drbd_resync_may_start(struct drbd_peer_device *pd, bool target)
  * from @pd? DRBD_MDF_SYNC_MIRROR then keeps an asynchronous peer from undoing
  * them, even after a restart. A source that is @crashed has them. So has one
  * with protocol C in our generation, if we were that Primary or its mirror, but
- * not if we are at a remote site.
+ * not if we are at a remote site; see drbd_resync_inherit().
  */
 static void drbd_resync_update_mirror(struct drbd_peer_device *pd, bool crashed)
 {
 	const struct drbd_state_vector *s = &pd->dev->res->st.s;
 	struct drbd_state_dev *sd = drbd_req_state(pd->dev);
 	bool async = pd->conn->conf.wire_protocol != DRBD_PROTOCOL_C;
-	bool mirror = crashed;
+	bool mirror = crashed && !async;
 	unsigned int c;
 
-	pd->dev->remote_copy |= crashed && async;
 	if (!async && !pd->dev->remote_copy &&
 	    drbd_uuid_equal(pd->uuids.current_uuid,
 			    pd->dev->uuids.current_uuid))
