@@ -80,11 +80,18 @@ static bool must_survive(const struct io *io)
 /* Is @stamp the result of @w, or of a write that may have come after it? */
 static bool as_new_as(u32 stamp, u64 sector, const struct io *w)
 {
+	static const struct io *last;	/* the search is slow, and mostly ends as for the sector before */
+
 	if (stamp != STAMP_ZERO)
 		return stamp <= n_ios && covers(ios[stamp - 1], w->vol, sector) && !precedes(ios[stamp - 1], w);
-	for_each_io(io)
-		if ((io->kind == IO_ZERO || io->kind == IO_DISCARD) && covers(io, w->vol, sector) && !precedes(io, w))
+	if (last && covers(last, w->vol, sector) && !precedes(last, w))
+		return true;
+	for_each_io(io) {
+		if ((io->kind == IO_ZERO || io->kind == IO_DISCARD) && covers(io, w->vol, sector) && !precedes(io, w)) {
+			last = io;
 			return true;
+		}
+	}
 	return false;
 }
 
@@ -1286,9 +1293,11 @@ void judge_complete(struct io *io, bool ok, const u8 *data)
 /* "Ordering": a disk that has missed a write gets no later one until its metadata says Inconsistent. */
 static void check_no_gap(struct node *n, const struct io *later)
 {
+	if (has(n, later) || !disk_is_consistent(n, later->vol))
+		return;
 	for_each_io(w)
 		if (w->vol == later->vol && same_tenure(w, later) && must_survive(w) && precedes(w, later) && !w->dropped &&
-		    !(w->expected & ID(n)) && !has(n, w) && !has(n, later) && disk_is_consistent(n, w->vol))
+		    !(w->expected & ID(n)) && !has(n, w))
 			failure("old data is not consistent", "%s reaches n%d, which lacks %s", io_text(later), n->id, io_text(w));
 }
 
