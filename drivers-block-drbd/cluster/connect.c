@@ -132,6 +132,21 @@ static bool drbd_may_be_sync_target(struct drbd_peer_device *pd,
 }
 
 /*
+ * A node that has given up a UUID needs time to join the newer disks, before
+ * @pd may resync it to that UUID again. It cannot join them as Primary, so the
+ * wait in revert_comes_first() only starts once it is Secondary.
+ */
+static void drbd_restart_wait_after_revert(struct drbd_peer_device *pd,
+					   const struct drbd_handshake *h)
+{
+	u64 abandoned = h->role == DRBD_ROLE_PRIMARY ? 0 : h->c.ids->abandoned;
+
+	if (abandoned && abandoned != pd->seen_abandoned)
+		pd->unused_since = jiffies;
+	pd->seen_abandoned = abandoned;
+}
+
+/*
  * A node that was resynced to an unused generation cannot go back from it. So a
  * crashed Primary sets @h->defer_resync for a while, until it has met the peers
  * that have yet to confirm its UUID. Once it has a sync target with that UUID,
@@ -149,6 +164,7 @@ void drbd_collect_revert_limits(struct drbd_peer_device *pd,
 	int node;
 
 	lockdep_assert_held(&pd->dev->res->st.lock);
+	drbd_restart_wait_after_revert(pd, h);
 	if (pd->notified & DRBD_HS_MAYBE_UNUSED)
 		waited = jiffies - pd->unused_since;
 	h->revert_overdue = waited >= REVERT_TIMEOUT;

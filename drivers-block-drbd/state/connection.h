@@ -615,6 +615,8 @@ struct drbd_connection {
  * @notified_uuids: handshake: XOR of the current UUIDs that were last compared
  * @notified_roles: handshake: the roles of both nodes in that comparison
  * @unused_since: handshake: jiffies when @notified got DRBD_HS_MAYBE_UNUSED
+ * @seen_abandoned: handshake: the abandoned UUID that has last restarted
+ *   @unused_since, or 0 [S]
  * @logged: resync strategy last logged
  * @hs_disk: handshake: the peer's disk state to apply on commit
  * @hs: handshake: result of the UUID comparison
@@ -689,6 +691,7 @@ struct drbd_peer_device {
 	u64 notified_uuids;
 	u8 notified_roles;
 	unsigned long unused_since;
+	u64 seen_abandoned;
 	enum drbd_strategy logged;
 	enum drbd_disk hs_disk;
 	struct drbd_handshake_result hs;
