@@ -115,7 +115,10 @@ void drbd_run_handshake_helpers(struct drbd_peer_device *pd,
 #define REVERT_TIMEOUT		(60 * HZ)
 #define MAX_WAIT_RESTARTS	3
 
-/* After a restart or a detach, we no longer see that @pd is Inconsistent. */
+/*
+ * A disk that has our UUID can turn Inconsistent without our knowledge, so only
+ * one that is connected and UpToDate is ruled out.
+ */
 static bool drbd_may_be_sync_target(struct drbd_peer_device *pd,
 				    const struct drbd_uuid_slot *slot)
 {
@@ -123,12 +126,8 @@ static bool drbd_may_be_sync_target(struct drbd_peer_device *pd,
 
 	if (!sp || !(slot->flags & DRBD_MDF_HAVE_BITMAP))
 		return false;
-	if (sp->old.disk == DRBD_D_INCONSISTENT)
-		return true;
-	if (slot->confirmed)
-		return false;
-	return sp->old.repl == DRBD_R_OFF ? slot->flags & DRBD_MDF_PEER_OUTDATED :
-					    sp->old.disk < DRBD_D_INCONSISTENT;
+	return sp->old.disk == DRBD_D_INCONSISTENT ||
+	       (!slot->confirmed && sp->old.disk != DRBD_D_UP_TO_DATE);
 }
 
 /*
@@ -149,7 +148,7 @@ static void drbd_restart_wait_after_revert(struct drbd_peer_device *pd,
 /*
  * A node that was resynced to an unused generation cannot go back from it. So a
  * crashed Primary sets @h->defer_resync for a while, until it has met the peers
- * that have yet to confirm its UUID. Once it has a sync target with that UUID,
+ * that have yet to confirm its UUID. If a sync target may have that UUID too,
  * it sets @h->uuid_pinned, as going back would make that disk the newest. An
  * Inconsistent disk defers too, as its targets would stay paused.
  *

@@ -144,17 +144,15 @@ u32 drbd_md_device_flags(const struct drbd_state_vector *s, unsigned int d)
 /*
  * Can the sync target @pd become UpToDate before we have stored that? It only
  * waits for a Primary. If a Secondary crashed just then, it would come back
- * with quorum although it lacks that vote. A crashed Primary keeps the record,
- * as it must not revert a UUID that its target has.
+ * with quorum although it lacks that vote.
  */
 static bool md_peer_may_finish(const struct drbd_state_vector *s,
-			       unsigned int d, const struct drbd_state_pd *pd)
+			       const struct drbd_state_pd *pd)
 {
 	if (pd->new.repl == DRBD_R_OFF)
 		return false;
 	return pd->finishing ||
-	       (s->quorum_on && s->new.role != DRBD_ROLE_PRIMARY &&
-		!s->dev[d].new.crashed_primary);
+	       (s->quorum_on && s->new.role != DRBD_ROLE_PRIMARY);
 }
 
 /*
@@ -175,7 +173,7 @@ u32 drbd_md_peer_flags(const struct drbd_state_vector *s, unsigned int d,
 	flags = md_assign_flag(flags, DRBD_MDF_PEER_OUTDATED,
 			       disk == DRBD_D_OUTDATED ||
 			       (disk == DRBD_D_INCONSISTENT &&
-				!md_peer_may_finish(s, d, pd)));
+				!md_peer_may_finish(s, pd)));
 	flags = md_assign_flag(flags, DRBD_MDF_PEER_FENCING,
 			       s->conn[c].fencing != DRBD_FENCING_DONT_CARE);
 	if (md_peer_has_disk(pd))
