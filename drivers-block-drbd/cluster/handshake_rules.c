@@ -678,18 +678,35 @@ static enum drbd_strategy unstable_split_brain(const struct drbd_handshake *h)
 	return h->attach ? DRBD_SPLIT_BRAIN_DISCONNECT : DRBD_RETRY_CONNECT;
 }
 
-/* Do both nodes believe that the same third disk has their generation? */
-static bool third_disk_on_both_sides(const struct drbd_uuid_compare_input *c)
+/*
+ * Do both nodes believe that the same third disk has their generation? Its slot
+ * is empty then, or holds @ours here and @theirs on the peer.
+ */
+static bool third_disk_on_both_sides(const struct drbd_uuid_compare_input *c,
+				     u64 ours, u64 theirs)
 {
 	int n;
 
 	for (n = 0; n < DRBD_NODES; n++) {
 		if (n != c->ids->self && n != c->peer &&
 		    c->ids->slots[n].flags & DRBD_MDF_HAVE_BITMAP &&
-		    !c->ids->slots[n].uuid && !c->view->bitmap[n])
+		    drbd_uuid_equal(c->ids->slots[n].uuid ?: ours, ours) &&
+		    drbd_uuid_equal(c->view->bitmap[n] ?: theirs, theirs))
 			return true;
 	}
 	return false;
+}
+
+/* The start of a resync puts the current UUID in the slots of absent peers. */
+static bool resync_hides_third_disk(const struct drbd_handshake *h)
+{
+	u64 ours = 0, theirs = 0;
+
+	if (h->disk == DRBD_D_INCONSISTENT)
+		ours = h->c.self;
+	if (h->peer_disk == DRBD_D_INCONSISTENT)
+		theirs = h->c.view->current_uuid;
+	return third_disk_on_both_sides(&h->c, ours, theirs);
 }
 
 /*
@@ -969,15 +986,18 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 	bool guarded = h->sb.quorum || h->stonith;
 	/* The test for our own generation below, from the peer's side */
 	bool peer_may_revert = !peer_quorate && we_were_to_follow(h, guarded);
-	bool contested = guarded && third_disk_on_both_sides(c);
+	bool contested = guarded && third_disk_on_both_sides(c, 0, 0);
 	/* With quorum, generation_may_be_used() decides without that disk. */
 	bool deserted = h->stonith && !h->sb.quorum && c->connecting &&
 			!h->revert_overdue && third_disk_changed_sides(c);
+	/* An Inconsistent disk may never yield, so this wait has a limit. */
+	bool hidden = guarded && c->connecting && !h->revert_overdue &&
+		      resync_hides_third_disk(h);
 	/* Even without a guard, wait a moment for that disk after a crash. */
 	bool suspect = c->connecting && !h->defer_overdue &&
 		       (c->flags | c->view->flags) &
 		       DRBD_UUID_FLAG_CRASHED_PRIMARY &&
-		       third_disk_on_both_sides(c);
+		       third_disk_on_both_sides(c, 0, 0);
 	/* With a weak quorum, both can stay quorate; then neither goes back. */
 	bool tied = h->weak_quorum && quorate && peer_quorate;
 	bool wait = h->revert_overdue ? contested && !tied :
@@ -1014,7 +1034,7 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 		else
 			return;
 	} else if ((wait && (split || (took_over && !peer_quorate))) ||
-		   (split && (suspect || deserted)) || defer) {
+		   (split && (suspect || deserted || hidden)) || defer) {
 		r->notices |= DRBD_HS_MAYBE_UNUSED;
 		/* Without its disk, this node may never meet the third one. */
 		r->reconnect = split && contested && attach_may_reconnect(h) &&
@@ -1047,7 +1067,7 @@ static bool third_disk_may_have_both(const struct drbd_handshake *h)
 	    (!c->connecting || h->role == DRBD_ROLE_PRIMARY ||
 	     h->peer_role == DRBD_ROLE_PRIMARY))
 		return false;
-	return third_disk_on_both_sides(c) &&
+	return third_disk_on_both_sides(c, 0, 0) &&
 	       (!stable || (c->connecting && h->early));
 }
 
