@@ -757,27 +757,6 @@ static void handshake_crossed_test(struct kunit *test)
 	}
 }
 
-/* Each has the UUID of the other in its history. Bits 0 and 1: which disks are UpToDate. */
-static void handshake_tied_test(struct kunit *test)
-{
-	static const enum drbd_strategy expected[] = {
-		DRBD_SPLIT_BRAIN_DISCONNECT, DRBD_SOURCE_SET_BITMAP,
-		DRBD_TARGET_SET_BITMAP, DRBD_SPLIT_BRAIN_DISCONNECT,
-	};
-	unsigned int i;
-
-	for (i = 0; i < ARRAY_SIZE(expected); i++) {
-		const struct hs_row row = { "", "C=a H=b", "C=b H=a",
-					    .disk = { i & 1 ? UTD : OUT, i & 2 ? UTD : OUT } };
-		struct drbd_handshake *h = make_handshake(test, &row);
-		struct drbd_handshake_result r;
-
-		h->two_primaries = true;
-		drbd_uuid_handshake(h, &r);
-		KUNIT_EXPECT_EQ_MSG(test, r.d.strategy, expected[i], "case %u", i);
-	}
-}
-
 /* A newer peer waits if it has bits (bit 0), or for the last disk (bit 1). */
 static void handshake_newer_peer_test(struct kunit *test)
 {
@@ -1409,7 +1388,6 @@ static struct kunit_case handshake_cases[] = {
 	KUNIT_CASE(handshake_invalidated_unused_test),
 	KUNIT_CASE(handshake_last_disk_test),
 	KUNIT_CASE(handshake_crossed_test),
-	KUNIT_CASE(handshake_tied_test),
 	KUNIT_CASE(handshake_newer_peer_test),
 	KUNIT_CASE(handshake_ring_test),
 	KUNIT_CASE_PARAM(handshake_now_test, now_gen_params),

@@ -1071,27 +1071,6 @@ static bool third_disk_may_have_both(const struct drbd_handshake *h)
 	       (!stable || (c->connecting && h->early));
 }
 
-/*
- * Two disks that got crossing UUIDs in different orders each have the current
- * one of the other in their history. A write that only one of them completes
- * takes a further UUID. So if only one is UpToDate, it is the source.
- */
-static void resolve_tied_generations(const struct drbd_handshake *h,
-				     struct drbd_uuid_decision *d)
-{
-	const struct drbd_uuid_compare_input *c = &h->c;
-
-	if (d->strategy != DRBD_SPLIT_BRAIN_DISCONNECT || !h->two_primaries ||
-	    c->proto < 124 || h->disk == h->peer_disk ||
-	    !drbd_uuid_in_history(c->view->history, c->self) ||
-	    !drbd_uuid_in_history(c->ids->history, c->view->current_uuid))
-		return;
-	if (h->disk == DRBD_D_UP_TO_DATE)
-		d->strategy = DRBD_SOURCE_SET_BITMAP;
-	else if (h->peer_disk == DRBD_D_UP_TO_DATE)
-		d->strategy = DRBD_TARGET_SET_BITMAP;
-}
-
 static void handshake_decide(const struct drbd_handshake *h,
 			     struct drbd_handshake_result *r)
 {
@@ -1101,7 +1080,6 @@ static void handshake_decide(const struct drbd_handshake *h,
 	drbd_uuid_missed_without_bits(&h->c, h->role, &r->d);
 	if (mismatch_is_inconclusive(h, r->d.strategy))
 		r->d.strategy = DRBD_RETRY_CONNECT;
-	resolve_tied_generations(h, &r->d);
 	revert_unused_generation(h, r);
 	if (r->d.strategy == DRBD_SPLIT_BRAIN_DISCONNECT &&
 	    third_disk_may_have_both(h))
