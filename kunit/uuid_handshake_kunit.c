@@ -754,6 +754,9 @@ static void handshake_crossed_test(struct kunit *test)
 		h->early = i & 2;
 		drbd_uuid_handshake(h, &r);
 		KUNIT_EXPECT_EQ_MSG(test, r.outcome, i & 1 && i & 6 ? RETRY : DISC, "case %u", i);
+		h->revert_overdue = true;
+		drbd_uuid_handshake(h, &r);
+		KUNIT_EXPECT_EQ_MSG(test, r.outcome, DISC, "case %u, overdue", i);
 	}
 }
 

@@ -1052,7 +1052,8 @@ static void revert_unused_generation(const struct drbd_handshake *h,
  * If the new UUIDs of two Primaries cross, each can be left on a disk that has
  * missed the other. A third disk, which neither of the two has left behind, may
  * have got both. It is going to resync them, which can take until they are
- * stable, and a moment longer.
+ * stable, and a moment longer. But a real split brain can look the same, and a
+ * node can stay unstable for good.
  */
 static bool third_disk_may_have_both(const struct drbd_handshake *h)
 {
@@ -1067,7 +1068,7 @@ static bool third_disk_may_have_both(const struct drbd_handshake *h)
 	    (!c->connecting || h->role == DRBD_ROLE_PRIMARY ||
 	     h->peer_role == DRBD_ROLE_PRIMARY))
 		return false;
-	return third_disk_on_both_sides(c, 0, 0) &&
+	return third_disk_on_both_sides(c, 0, 0) && !h->revert_overdue &&
 	       (!stable || (c->connecting && h->early));
 }
 
@@ -1082,8 +1083,11 @@ static void handshake_decide(const struct drbd_handshake *h,
 		r->d.strategy = DRBD_RETRY_CONNECT;
 	revert_unused_generation(h, r);
 	if (r->d.strategy == DRBD_SPLIT_BRAIN_DISCONNECT &&
-	    third_disk_may_have_both(h))
+	    third_disk_may_have_both(h)) {
+		if (h->c.connecting)
+			r->notices |= DRBD_HS_MAYBE_UNUSED;
 		r->d.strategy = DRBD_RETRY_CONNECT;
+	}
 	if (!drbd_strategy_determined(r->d.strategy) &&
 	    !is_split_brain(r->d.strategy))
 		return;
