@@ -4,7 +4,8 @@
  *
  * Storing them must not add to the local history. They include bitmap UUIDs of
  * unrelated nodes and of a vacant slot, which would make two nodes find a false
- * common ancestor, or miss a real one.
+ * common ancestor, or miss a real one. Only drbd_uuid_learn_ancestors() does,
+ * for a peer with the same data, as the end of a resync from it would.
  */
 
 #include <linux/bitops.h>
