@@ -267,7 +267,7 @@ static void drbd_req_local_complete(struct bio *bio)
 	    (!drbd_error_is_request_fault(error) ||
 	     drbd_req_is_replicated(req))) {
 		drbd_note_io_error(dev->backing, drbd_data_bdev(dev->backing),
-				   req->op, req->flushes);
+				   req->op, error, req->flushes);
 		drbd_handle_request_error(dev, req->op);
 	}
 	if (!op_is_write(req->op) && drbd_backing_stale(dev->backing))

@@ -208,20 +208,23 @@ static void drbd_md_endio(struct bio *bio)
 }
 
 /*
- * A request with @opf has failed on @bdev. @flushes is @backing->flushes from
- * before its submission. Any context.
+ * A request with @opf has failed on @bdev with @error. @flushes is
+ * @backing->flushes from before its submission. Any context.
  *
  * A flush that has lost the cache may complete after a later one that has
  * succeeded. That one may have let an extent leave the activity log, or a bit be
  * cleared, so the metadata no longer covers the lost writes.
+ *
+ * A full thin pool holds a write for up to a minute before it fails it, but
+ * loses nothing else. A resync of the whole device would only fill it again.
  */
 void drbd_note_io_error(struct drbd_backing *backing, struct block_device *bdev,
-			blk_opf_t opf, u32 flushes)
+			blk_opf_t opf, int error, u32 flushes)
 {
 	if (!op_is_flush(opf) || !bdev_write_cache(bdev))
 		return;
 	guard(spinlock_irqsave)(&backing->wait.lock);
-	if (flushes != backing->flushes)
+	if (flushes != backing->flushes && error != -ENOSPC)
 		WRITE_ONCE(backing->overtaken, true);
 	WRITE_ONCE(backing->writes_lost, true);
 }
@@ -255,7 +258,7 @@ static int drbd_md_io_submit_wait(struct drbd_backing *backing,
 	if (err && empty && !READ_ONCE(backing->writes_lost))
 		drbd_err(backing->minor, "cannot flush %pg: %d\n", bdev, err);
 	if (err)
-		drbd_note_io_error(backing, bdev, opf, flushes);
+		drbd_note_io_error(backing, bdev, opf, err, flushes);
 	else if (opf & REQ_PREFLUSH)
 		drbd_count_flush(backing);
 	/* Data may be lost with the cache, so no cleared bit may be written. */

@@ -153,7 +153,7 @@ void drbd_backing_abort(struct drbd_backing *backing);
 void drbd_submit(struct drbd_backing *backing, enum drbd_fault fault,
 		 struct bio *bio, bool async);
 void drbd_note_io_error(struct drbd_backing *backing, struct block_device *bdev,
-			blk_opf_t opf, u32 flushes);
+			blk_opf_t opf, int error, u32 flushes);
 int drbd_data_flush(struct drbd_backing *backing);
 int drbd_flush_before_md(struct drbd_backing *backing);
 bool drbd_tracked_io_begin(struct drbd_backing *backing,

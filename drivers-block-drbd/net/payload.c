@@ -245,7 +245,9 @@ static void drbd_payload_endio(struct bio *clone)
 
 	if (clone->bi_status)
 		drbd_note_io_error(payload->backing, payload->bio.bi_bdev,
-				   payload->bio.bi_opf, payload->io.flushes);
+				   payload->bio.bi_opf,
+				   blk_status_to_errno(clone->bi_status),
+				   payload->io.flushes);
 	if (drbd_tracked_io_end(payload->backing, &payload->io)) {
 		payload->bio.bi_status = clone->bi_status;
 		if (bio_op(clone) == REQ_OP_READ &&
