@@ -304,6 +304,7 @@ static void drbd_resync_adopt_uuids(struct drbd_peer_device *pd,
 	dev->uncompared = ~drbd_node_mask(pd->conn->node_id);
 	dev->stable_source = pd->uuids.flags & DRBD_UUID_FLAG_STABLE ?
 			     drbd_node_mask(pd->conn->node_id) : 0;
+	drbd_resync_yield_to_mirrors(pd);
 	/* An outdate command and unacked writes concern the old generation. */
 	if (!drbd_uuid_equal(dev->uuids.current_uuid, pd->uuids.current_uuid)) {
 		dev->outdated &= drbd_source_follows_fencer(pd);

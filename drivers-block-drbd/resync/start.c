@@ -840,6 +840,39 @@ static void drbd_resync_update_mirror(struct drbd_peer_device *pd, bool crashed)
 	}
 }
 
+/*
+ * A crashed Primary that is resynced from an asynchronous peer in its own
+ * generation may lose completed writes. Its protocol C peers still have them.
+ * So make no claim against those, and let them win the recheck. Call at the end
+ * of the resync from @pd, before adopting its UUIDs.
+ */
+void drbd_resync_yield_to_mirrors(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	const struct drbd_state_vector *s = &dev->res->st.s;
+	unsigned int c;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	if (!drbd_req_state(dev)->old.crashed_primary || dev->remote_copy ||
+	    !drbd_crash_outranks_disks(pd->conn) || pd->resync.crashed_source ||
+	    pd->state.role == DRBD_ROLE_PRIMARY ||
+	    !drbd_uuid_equal(dev->uuids.current_uuid, pd->uuids.current_uuid))
+		return;
+	for (c = 0; c < s->nconn; c++) {
+		int node = s->conn[c].node_id;
+		struct drbd_peer_device *mirror = drbd_device_peer(dev, node);
+
+		if (!mirror || s->conn[c].async)
+			continue;
+		mirror->resync.lacks = true;
+		dev->synced &= ~drbd_node_mask(node);
+		dev->crash_owed &= ~drbd_node_mask(node);
+		/* Or a restarted mirror yields; see drbd_peer_outlived_us(). */
+		clear_bit(DRBD_CONN_RECONNECT, &mirror->conn->flags);
+	}
+}
+
 /* The caller holds a disk reference. */
 static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 					   bool target)
