@@ -287,7 +287,7 @@ bool drbd_exposed_revert(struct drbd_peer_device *pd,
 void drbd_connect_work(struct work_struct *work);
 void drbd_handshake_validate_state(struct drbd_connection *conn);
 u64 drbd_lagging_nodes(const struct drbd_device *dev);
-bool drbd_peer_lagged(struct drbd_peer_device *pd);
+bool drbd_check_peer_lag(struct drbd_peer_device *pd);
 bool drbd_outdated_by_peer(struct drbd_peer_device *pd);
 int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 				 const struct drbd_wire_state *state);

@@ -668,7 +668,7 @@ static bool drbd_lag_may_have_spread(struct drbd_peer_device *pd)
  * A Primary without a good disk must not use one that lacks completed writes.
  * Wait until another disk has outdated that one, or for the demotion.
  */
-noinline_for_stack bool drbd_peer_lagged(struct drbd_peer_device *pd)
+noinline_for_stack bool drbd_check_peer_lag(struct drbd_peer_device *pd)
 {
 	struct drbd_device *dev = pd->dev;
 	u64 *lagged = &dev->lagged[pd->conn->node_id];
@@ -969,7 +969,7 @@ static void drbd_handshake_store_result(struct drbd_peer_device *pd,
 		pd->hs.outcome = DRBD_OUTCOME_RETRY;
 	if (r->outcome != DRBD_OUTCOME_CONNECT)
 		return;
-	if (drbd_peer_lagged(pd)) {
+	if (drbd_check_peer_lag(pd)) {
 		if (!drbd_handshake_log_suppressed(conn))
 			drbd_warn(pd, "may lack completed writes; unless a better disk resyncs it, demote this node to connect\n");
 		pd->hs.outcome = DRBD_OUTCOME_RETRY;

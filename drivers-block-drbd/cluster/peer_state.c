@@ -369,7 +369,7 @@ static int drbd_peer_state_apply(struct drbd_peer_device *pd,
 static bool drbd_refuse_lagging_disk(struct drbd_peer_device *pd,
 				     const struct drbd_peer_report *rep)
 {
-	if (!drbd_peer_data_is_new(pd, rep->last_disk) || !drbd_peer_lagged(pd))
+	if (!drbd_peer_data_is_new(pd, rep->last_disk) || !drbd_check_peer_lag(pd))
 		return false;
 	drbd_warn(pd, "may lack completed writes; reconnecting\n");
 	return true;

@@ -744,7 +744,7 @@ bool drbd_ping_weak_voters(struct drbd_peer_device *pd, u64 weak)
  * a reboot, marked blocks may have been lost with the write cache, and with
  * protocol A, completed writes may never have arrived. Returns true if one of
  * that Primary's disks must resync them first. The Primary cannot tell whether
- * one has, so drbd_peer_lagged() admits any Outdated disk.
+ * one has, so drbd_check_peer_lag() admits any Outdated disk.
  */
 bool drbd_must_meet_disk_first(struct drbd_peer_device *pd)
 {

@@ -1166,7 +1166,7 @@ bool drbd_flushed_disk_absent(struct drbd_device *dev, int node)
 	return false;
 }
 
-/* Call before the requests drop the lost @node; see drbd_peer_lagged(). */
+/* Call before the requests drop the lost @node; see drbd_check_peer_lag(). */
 void drbd_note_lost_writes(struct drbd_resource *res, int node)
 {
 	struct drbd_device *dev;

@@ -356,7 +356,7 @@ static void drbd_peer_device_state_changed(struct drbd_device *dev,
 		dev->doubted &= ~peer;
 		dev->outlived &= ~peer;
 	}
-	/* It has caught up, so drbd_peer_lagged() need not refuse it again. */
+	/* It has caught up, so drbd_check_peer_lag() need not refuse it again. */
 	if (sp->old.disk == DRBD_D_UP_TO_DATE &&
 	    (dev->cache_lost | dev->copies) & peer) {
 		dev->cache_lost &= ~peer;

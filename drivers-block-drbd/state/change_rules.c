@@ -867,7 +867,7 @@ static void distrust_older_peer(const struct rule_ctx *at)
  * becomes UpToDate now. The state of the peer has not changed, so it reports
  * nothing.
  */
-static void trust_peer_again(const struct rule_ctx *at)
+static void restore_peer_disk(const struct rule_ctx *at)
 {
 	struct drbd_state_pd *pd = at->pd;
 
@@ -985,7 +985,7 @@ void drbd_state_sanitize(struct drbd_state_vector *s, unsigned int flags)
 		outdate_instead_of_consistent, keep_disk_fenced,
 		consume_got_stable,
 		follow_diskless_primary, distrust_peer, distrust_older_peer,
-		trust_peer_again,
+		restore_peer_disk,
 		set_peer_replication, set_replication,
 	};
 	unsigned int i;
