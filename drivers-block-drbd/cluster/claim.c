@@ -199,7 +199,8 @@ static bool drbd_peer_may_pass_on_lag(struct drbd_peer_device *pd)
 /*
  * Call with the UUIDs of a connected peer. If they end its resync from a third
  * node, a comparison or a recheck could make it our source. Only a handshake
- * lets a mirror prevail, so reconnect instead and return true.
+ * lets a mirror prevail, so reconnect instead and return true. But a crashed
+ * Primary would win that handshake, even with a worse disk.
  */
 bool drbd_reconnect_as_mirror(struct drbd_peer_device *pd)
 {
@@ -207,6 +208,7 @@ bool drbd_reconnect_as_mirror(struct drbd_peer_device *pd)
 		if (drbd_pd_repl(pd) == DRBD_R_OFF ||
 		    drbd_pd_state(pd)->old.disk != DRBD_D_INCONSISTENT ||
 		    pd->uuids.flags & DRBD_UUID_FLAG_INCONSISTENT ||
+		    pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY ||
 		    !drbd_peer_may_pass_on_lag(pd))
 			return false;
 	}
