@@ -113,7 +113,7 @@ static void drbd_bm_apply(struct drbd_device *dev, enum drbd_bm_op op,
 		step.end = min(step.start + DRBD_BM_STEP_BITS, bits.end);
 		spin_lock_irq(&dev->bm_lock);
 		if (op == DRBD_BM_OP_CLEAR_OBSOLETE)
-			slots &= bm->obsolete & ~(bm->grown | bm->doubtful);
+			slots &= bm->obsolete & ~(bm->grown | bm->recheck_only);
 		for_each_set_bit(slot, &slots, bm->layout.slots) {
 			if (op == DRBD_BM_OP_SET)
 				drbd_bm_set(bm, slot, step);
@@ -164,8 +164,8 @@ void drbd_bm_slot_fill(struct drbd_device *dev, int slot, bool set)
 /*
  * Clear a slot for as long as it is in &drbd_bitmap.obsolete. A write that sets
  * a bit removes it from there, so that bit is not lost. A slot in
- * &drbd_bitmap.grown or &drbd_bitmap.doubtful is left alone. The caller holds a
- * disk reference.
+ * &drbd_bitmap.grown or &drbd_bitmap.recheck_only is left alone. The caller
+ * holds a disk reference.
  */
 void drbd_bm_clear_obsolete(struct drbd_device *dev, int slot)
 {

@@ -237,7 +237,7 @@ static void bm_account(struct drbd_bitmap *bm, unsigned int slot,
 	if (!bm->weight[slot]) {
 		bm->verified &= ~BIT(slot);
 		bm->grown &= ~BIT(slot);
-		bm->doubtful &= ~BIT(slot);
+		bm->recheck_only &= ~BIT(slot);
 		bm->writers[slot] = 0;
 	}
 	if (set || cleared)

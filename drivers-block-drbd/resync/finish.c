@@ -238,22 +238,25 @@ static u64 drbd_slots_partial_since(struct drbd_device *dev, u64 start)
 /*
  * An absent disk can differ from our source in the last writes of a lost
  * Primary, and the source's bits for those may be gone before the two meet. So
- * ours are no reason for a resync, but only a recheck may clear them.
+ * ours are no reason for a resync, but only a recheck may clear them. The same
+ * goes for those that stay for an UpToDate peer: no dagtag accounts for them.
  */
-static void drbd_mark_leftovers(struct drbd_device *dev, u64 nodes)
+static void drbd_mark_leftovers(struct drbd_device *dev, u64 obsolete)
 {
-	unsigned long absent =
-		nodes & drbd_absent_disks(dev, DRBD_D_INCONSISTENT);
-	int node, slot;
+	struct drbd_states *st = &dev->res->st;
+	int node, slot, d = drbd_states_dev(st, dev->volume);
+	unsigned long nodes =
+		(obsolete & drbd_absent_disks(dev, DRBD_D_INCONSISTENT)) |
+		(~obsolete & ~drbd_state_stale_peers(&st->s, d));
 
 	scoped_guard(spinlock, &dev->bm_lock) {
-		for_each_set_bit(node, &absent, DRBD_NODES) {
+		for_each_set_bit(node, &nodes, DRBD_NODES) {
 			slot = dev->uuids.slots[node].bitmap_index;
 			if (drbd_bm_weight(&dev->bm, slot))
-				dev->bm.doubtful |= drbd_bm_slot_mask(slot);
+				dev->bm.recheck_only |= drbd_bm_slot_mask(slot);
 		}
 	}
-	drbd_bm_mark_obsolete(dev, nodes);
+	drbd_bm_mark_obsolete(dev, obsolete);
 }
 
 /*

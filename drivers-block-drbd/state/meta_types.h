@@ -100,8 +100,8 @@ struct drbd_bitmap {
 	u32 verified;
 	/* slots not emptied since the device grew; never cleared as obsolete */
 	u32 grown;
-	/* likewise, but since a resync during which that disk was absent */
-	u32 doubtful;
+	/* likewise, but since a resync that left bits for a recheck */
+	u32 recheck_only;
 	u32 rechecked;	/* slots in which nothing was set since a recheck began */
 	/* per slot, the peers whose writes have set bits since it was empty */
 	u32 writers[DRBD_BM_SLOTS_MAX];
