@@ -676,46 +676,43 @@ static void follow_strong_nodes(struct drbd_uuids *ids,
 }
 
 /*
- * Mask of the disks that follow the same Primary, but are not connected to this
- * Secondary and so cannot confirm a new UUID. They count as unconfirmed only
- * until the first write arrives. Up to then, a revert cannot give up data.
+ * A disk that follows the same Primary, but is not connected to this Secondary,
+ * cannot confirm a new UUID. It counts as unconfirmed only until the first write
+ * arrives. Up to then, a revert cannot give up data. Returns the UUID to revert
+ * to, or 0 if @n is no such disk.
  */
-static u32 unreachable_followers(const struct drbd_uuids *ids,
-				 const struct drbd_uuid_env *env)
+static u64 unreachable_follower(const struct drbd_uuids *ids,
+				const struct drbd_uuid_env *env, int n)
 {
-	u32 nodes = 0;
-	int n;
+	const struct drbd_uuid_slot *slot = &ids->slots[n];
 
-	if (env->role != DRBD_ROLE_SECONDARY)
+	if (env->role != DRBD_ROLE_SECONDARY || !env->peer[n].configured ||
+	    !(slot->flags & DRBD_MDF_HAVE_BITMAP) ||
+	    drbd_uuid_connected(&env->peer[n]))
 		return 0;
-	for (n = 0; n < DRBD_NODES; n++) {
-		if (env->peer[n].configured && !ids->slots[n].uuid &&
-		    ids->slots[n].flags & DRBD_MDF_HAVE_BITMAP &&
-		    !drbd_uuid_connected(&env->peer[n]))
-			nodes |= drbd_node_mask(n);
-	}
-	return nodes;
+	if (slot->uuid && !drbd_uuid_equal(slot->uuid, ids->current_uuid))
+		return 0;
+	if (!slot->uuid && slot->confirmed && ids->unreachable & BIT(n))
+		return slot->confirmed;
+	return ids->current_uuid;
 }
 
-/*
- * Mark those of the @nodes that follow_strong_nodes() has advanced. A revert
- * may only go back further than @old for those that were @marked already.
- */
-static void mark_unreachable(struct drbd_uuids *ids, u32 nodes, u32 marked,
-			     u64 old)
+/* Mark those of these disks that follow_strong_nodes() has advanced. */
+static void mark_unreachable(struct drbd_uuids *ids, const u64 *revert_to)
 {
 	int n;
 
 	for (n = 0; n < DRBD_NODES; n++) {
-		u64 fallback = ids->slots[n].fallback;
+		struct drbd_uuid_slot *slot = &ids->slots[n];
+		u64 fallback = slot->fallback;
 
-		if (!(nodes & drbd_node_mask(n)) || !fallback ||
-		    !drbd_uuid_equal(ids->slots[n].uuid, ids->current_uuid) ||
-		    !(drbd_uuid_equal(fallback, old) ||
-		      marked & drbd_node_mask(n)))
+		if (!revert_to[n] || !fallback ||
+		    !drbd_uuid_equal(slot->uuid, ids->current_uuid))
 			continue;
 		drbd_uuid_set_slot(ids, n, 0, 0);
-		ids->slots[n].confirmed = fallback;
+		slot->confirmed = revert_to[n];
+		if (!drbd_uuid_equal(fallback, revert_to[n]))
+			slot->fallback = fallback;
 		ids->unreachable |= drbd_node_mask(n);
 	}
 }
@@ -737,6 +734,7 @@ void drbd_uuid_first_write(struct drbd_uuids *ids, u64 followers, u64 dagtag)
 		if (!old)
 			continue;
 		if (ids->unreachable & drbd_node_mask(n)) {
+			old = drbd_uuid_fallback(slot);
 			drbd_uuid_set_slot(ids, n, ids->current_uuid, dagtag);
 			slot->fallback = old;
 		} else if (followers & drbd_node_mask(n)) {
@@ -782,9 +780,10 @@ void drbd_uuid_received_new_current(struct drbd_uuids *ids,
 			drbd_peer_uuids_advance(env->peer[n].uuids, uuid);
 	}
 	if (!result->views_only) {
-		u32 unreachable = unreachable_followers(ids, env);
-		u32 marked = ids->unreachable;
+		u64 revert_to[DRBD_NODES];
 
+		for (n = 0; n < DRBD_NODES; n++)
+			revert_to[n] = unreachable_follower(ids, env, n);
 		if (env->disk == DRBD_D_UP_TO_DATE)
 			got = drbd_uuid_save_in_slots(ids, env, weak, dagtag,
 						      fresh);
@@ -792,7 +791,7 @@ void drbd_uuid_received_new_current(struct drbd_uuids *ids,
 		drbd_uuid_set_current(ids, uuid, env->role);
 		drbd_uuid_push_history(ids, old);
 		drbd_uuid_mark_unconfirmed(ids, env, old);
-		mark_unreachable(ids, unreachable, marked, old);
+		mark_unreachable(ids, revert_to);
 	}
 	for (n = 0; n < DRBD_NODES; n++) {
 		if (peer_wants_uuids(&env->peer[n], got & drbd_node_mask(n)))

@@ -280,7 +280,7 @@ struct drbd_uuids {
 	u64 previous[DRBD_PREVIOUS_UUIDS];
 	/*
 	 * mask of the disconnected peers that count as unconfirmed until the
-	 * first write arrives; see unreachable_followers(); not persistent
+	 * first write arrives; see unreachable_follower(); not persistent
 	 */
 	u32 unreachable;
 	/*
