@@ -210,20 +210,26 @@ static void request_stale_test(struct kunit *test)
 	}
 }
 
-/* The peer may be resynced between its ack and the end of the suspension. */
-static void request_resent_alone_test(struct kunit *test)
+/* A peer may be resynced between its ack and the end of the suspension. */
+static void request_resent_test(struct kunit *test)
 {
-	struct drbd_request_verdict verdict = { .stale_here = true, .stale = ~BIT_ULL(N1) };
 	struct drbd_request req;
+	int stale_here;
 
-	write_to_both(&req);
-	ev(&req, N1, EV(CONN_LOST_SUSPENDED));
-	ev(&req, N1, EV(RESEND));
-	ev(&req, N1, EV(SENT_OK));
-	ev(&req, N1, EV(WRITE_ACK));
-	KUNIT_ASSERT_TRUE(test, local(&req, EV(COMPLETION_RESUME)) & FX(COMPLETE));
-	drbd_request_complete(&req, &verdict);
-	KUNIT_EXPECT_EQ(test, verdict.outcome, DRBD_REQ_RESTART);
+	for (stale_here = 0; stale_here < 2; stale_here++) {
+		struct drbd_request_verdict verdict = {
+			.stale_here = stale_here, .stale = ~BIT_ULL(N1),
+		};
+
+		write_to_both(&req);
+		ev(&req, N1, EV(CONN_LOST_SUSPENDED));
+		ev(&req, N1, EV(RESEND));
+		ev(&req, N1, EV(SENT_OK));
+		ev(&req, N1, EV(WRITE_ACK));
+		KUNIT_ASSERT_TRUE(test, local(&req, EV(COMPLETION_RESUME)) & FX(COMPLETE));
+		drbd_request_complete(&req, &verdict);
+		KUNIT_EXPECT_EQ(test, verdict.outcome, DRBD_REQ_RESTART);
+	}
 }
 
 static void request_durable_test(struct kunit *test)
@@ -681,7 +687,7 @@ static struct kunit_case request_end_cases[] = {
 	KUNIT_CASE(request_eio_test),
 	KUNIT_CASE(request_rejected_test),
 	KUNIT_CASE(request_stale_test),
-	KUNIT_CASE(request_resent_alone_test),
+	KUNIT_CASE(request_resent_test),
 	KUNIT_CASE(request_durable_test),
 	KUNIT_CASE_PARAM(request_wait_test, waits_gen_params),
 	KUNIT_CASE_PARAM(request_bitmap_test, bitmap_gen_params),

@@ -1149,30 +1149,6 @@ static bool drbd_peer_gets_resync(struct drbd_device *dev, int node)
 		      drbd_repl_is_source(sp->old.repl));
 }
 
-/*
- * Does a peer that is not UpToDate have the write that @node has missed? A
- * resync from @node may have undone it there, and no bitmap records that.
- */
-static bool drbd_req_maybe_undone(struct drbd_req *req, int node)
-{
-	struct drbd_states *st = &req->dev->res->st;
-	int other;
-
-	lockdep_assert_held(&st->lock);
-
-	drbd_request_for_each_peer(&req->r, other) {
-		struct drbd_state_pd *sp =
-			drbd_states_pd(st, other, req->dev->volume);
-		u16 net = req->r.net[other];
-
-		if (other != node && net & DRBD_REQ_EXP_BARRIER_ACK &&
-		    (net & DRBD_REQ_NET_OK || !(net & DRBD_REQ_NET_LOST)) &&
-		    sp && sp->old.disk != DRBD_D_UP_TO_DATE)
-			return true;
-	}
-	return false;
-}
-
 /* Apply @event to the whole transfer log. Schedules drbd_req_finish_work(). */
 void drbd_req_walk(struct drbd_resource *res, enum drbd_request_event event,
 		   int node)
@@ -1196,13 +1172,9 @@ void drbd_req_walk(struct drbd_resource *res, enum drbd_request_event event,
 		}
 		if (event == DRBD_REQ_EV_RESEND &&
 		    req->r.state & DRBD_REQ_WRITE &&
-		    req->r.net[node] & DRBD_REQ_NET_PENDING) {
+		    req->r.net[node] & DRBD_REQ_NET_PENDING)
 			res->covered = drbd_flush_rewind_acked(res->covered,
 							       req->dagtag);
-			if (drbd_req_maybe_undone(req, node))
-				drbd_req_event(req, DRBD_REQ_EV_REPEAT,
-					       DRBD_NO_NODE, false);
-		}
 		drbd_req_event(req, event, node, false);
 	}
 	if (event == DRBD_REQ_EV_RESEND) {

@@ -672,7 +672,7 @@ bool drbd_request_in_progress(const struct drbd_request *req)
  *
  * Resending the write to a lost peer is no longer enough after this: a node in
  * @nodes may be resynced from that peer first, and lose the write. So the write
- * is marked DRBD_REQ_IN_DOUBT, and a node without a good disk retries it.
+ * is marked DRBD_REQ_IN_DOUBT, and is retried.
  *
  * Return: false if the local disk or a connected peer has not finished it.
  */
@@ -737,6 +737,9 @@ static bool req_any_replica_ok(const struct drbd_request *req)
  * resync would undo it: it fails if an UpToDate disk has refused it, and is
  * restarted otherwise. It is also restarted if the local disk is not UpToDate
  * and an UpToDate peer has missed it, as no resync would bring it there.
+ *
+ * The acks of a write that is in doubt prove nothing. A peer may have been
+ * resynced from one that lacked the write since, and be UpToDate again.
  */
 static enum drbd_request_outcome
 req_write_outcome(const struct drbd_request *req,
@@ -747,11 +750,9 @@ req_write_outcome(const struct drbd_request *req,
 	bool refused = false;
 	int node;
 
-	if (verdict->untracked)
+	if (verdict->untracked || req->state & DRBD_REQ_IN_DOUBT)
 		return DRBD_REQ_RESTART;
 	if (verdict->stale_here && (u32)~(verdict->stale | req->peers))
-		return DRBD_REQ_RESTART;
-	if (verdict->stale_here && req->state & DRBD_REQ_IN_DOUBT)
 		return DRBD_REQ_RESTART;
 	if (!verdict->stale_here) {
 		if (req->state & DRBD_REQ_LOCAL_OK)
