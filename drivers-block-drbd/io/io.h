@@ -98,7 +98,7 @@ struct drbd_interval *drbd_interval_next(struct drbd_device *dev, u64 sector,
  * @pinned: @master of an aborted write, while it must not end; or NULL
  * @pin: entry in &drbd_device.pinned, while @pinned is set
  * @at_disk: time of local submission, in jiffies
- * @flushes: &drbd_backing.flushes before the local submission
+ * @flushes: &drbd_backing.flushes before the local submission of a flush or FUA
  * @op: operation and flags of @master
  * @sector: start sector
  * @iv: its interval; reads and empty flushes are not inserted in the tree.

@@ -821,7 +821,8 @@ static void drbd_req_account_local(struct drbd_req *req, u32 fx, int node)
 				     req->r.size, req->r.error);
 	if (fx & DRBD_REQ_FX_LOCAL_ADD) {
 		req->at_disk = get_jiffies_64();
-		req->flushes = READ_ONCE(dev->backing->flushes);
+		if (op_is_flush(req->op))
+			req->flushes = READ_ONCE(dev->backing->flushes);
 	}
 	if (fx & DRBD_REQ_FX_LOCAL_LATE)
 		drbd_warn_ratelimited(dev, "delayed completion of aborted local request\n");

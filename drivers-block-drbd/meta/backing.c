@@ -224,8 +224,12 @@ void drbd_note_io_error(struct drbd_backing *backing, struct block_device *bdev,
 	if (!op_is_flush(opf) || !bdev_write_cache(bdev))
 		return;
 	guard(spinlock_irqsave)(&backing->wait.lock);
-	if (flushes != backing->flushes && error != -ENOSPC)
-		WRITE_ONCE(backing->overtaken, true);
+	if (flushes != backing->flushes && error != -ENOSPC &&
+	    !backing->needs_full_sync) {
+		WRITE_ONCE(backing->needs_full_sync, true);
+		drbd_err(backing->minor, "a flush of %pg has failed after a later one succeeded; a full resync is needed\n",
+			 bdev);
+	}
 	WRITE_ONCE(backing->writes_lost, true);
 }
 

@@ -114,7 +114,7 @@ struct drbd_backing {
 	/* woken on completion; its lock protects the next six members */
 	wait_queue_head_t wait;
 	u32 flushes;		/* successful ones that metadata may rely on */
-	bool overtaken;		/* see drbd_note_io_error() */
+	bool needs_full_sync;	/* see drbd_note_io_error() */
 	unsigned int in_flight;	/* metadata and tracked I/Os in flight */
 	u64 progress;		/* jiffies when one ended, or the first began */
 	struct list_head tracked;	/* drbd_tracked_io, oldest first */

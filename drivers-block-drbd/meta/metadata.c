@@ -670,7 +670,7 @@ int drbd_md_write_superblock(struct drbd_device *dev,
 	dev->sb.complete = backing->final ? drbd_md_complete_nodes(dev) : 0;
 	if (moving)
 		drbd_md_mark_moving(&dev->sb);
-	if (READ_ONCE(backing->overtaken))
+	if (READ_ONCE(backing->needs_full_sync))
 		drbd_md_mark_full_sync(&dev->sb);
 	up_to_date = dev->sb.flags & DRBD_MDF_WAS_UP_TO_DATE;
 	if (up_to_date)
@@ -717,7 +717,7 @@ int drbd_md_sync_backing(struct drbd_device *dev, struct drbd_backing *backing)
 
 	drbd_md_write_bitmap_before_flags(dev);
 	mutex_lock(&backing->io);
-	if (READ_ONCE(dev->md_dirty) || READ_ONCE(backing->overtaken))
+	if (READ_ONCE(dev->md_dirty) || READ_ONCE(backing->needs_full_sync))
 		err = drbd_md_write_superblock(dev, backing, false);
 	mutex_unlock(&backing->io);
 	if (err) {
