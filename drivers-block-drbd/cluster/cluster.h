@@ -286,7 +286,6 @@ bool drbd_exposed_revert(struct drbd_peer_device *pd,
 			 struct drbd_uuid_env *env);
 void drbd_connect_work(struct work_struct *work);
 void drbd_handshake_validate_state(struct drbd_connection *conn);
-u64 drbd_lagging_nodes(const struct drbd_device *dev);
 bool drbd_check_peer_lag(struct drbd_peer_device *pd);
 bool drbd_outdated_by_peer(struct drbd_peer_device *pd);
 int drbd_receive_state_handshake(struct drbd_peer_device *pd,

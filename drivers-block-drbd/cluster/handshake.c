@@ -640,20 +640,6 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 	return result == DRBD_EXPOSED_RELABEL;
 }
 
-/* Mask of the nodes that may lack completed writes of the exposed generation */
-u64 drbd_lagging_nodes(const struct drbd_device *dev)
-{
-	u64 nodes = 0;
-	int n;
-
-	for (n = 0; n < DRBD_NODES; n++) {
-		if (dev->lagged[n] &&
-		    drbd_uuid_equal(dev->lagged[n], dev->uuids.exposed))
-			nodes |= drbd_node_mask(n);
-	}
-	return nodes;
-}
-
 /*
  * Two disks with protocol A cannot tell which has more writes once one has
  * restarted. So a lagging disk may have overwritten that of @pd in our absence.

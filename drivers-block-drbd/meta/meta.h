@@ -208,6 +208,7 @@ u64 drbd_volume_out_of_sync(struct drbd_device *dev, int node_id);
 
 void drbd_volume_uuid_env(struct drbd_device *dev, struct drbd_uuid_env *env);
 void drbd_volume_refresh_uuids(struct drbd_device *dev, unsigned int d);
+u64 drbd_lagging_nodes(const struct drbd_device *dev);
 void drbd_predict_peer_disk(struct drbd_peer_device *pd);
 u64 drbd_bm_partial_nodes(const struct drbd_device *dev);
 void drbd_uuid_mark_settled(struct drbd_peer_device *pd, bool got_stable);

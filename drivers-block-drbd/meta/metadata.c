@@ -194,19 +194,30 @@ static bool drbd_meets_us_diskless(struct drbd_peer_device *pd)
 	       (!pd->told_valid || pd->told.no_disk);
 }
 
+/* Mask of the nodes that may lack completed writes of the exposed generation */
+u64 drbd_lagging_nodes(const struct drbd_device *dev)
+{
+	u64 nodes = 0;
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (dev->lagged[n] &&
+		    drbd_uuid_equal(dev->lagged[n], dev->uuids.exposed))
+			nodes |= drbd_node_mask(n);
+	}
+	return nodes;
+}
+
 /*
  * A disk that lags with protocol A is to stay Outdated until it is resynced;
  * see drbd_must_stay_outdated(). If it does not, its P_STATE has to be checked.
  */
 static bool drbd_peer_needs_resync(const struct drbd_peer_device *pd)
 {
-	const struct drbd_device *dev = pd->dev;
-	u64 lagged = dev->lagged[pd->conn->node_id];
-
 	return pd->conn->conf.wire_protocol == DRBD_PROTOCOL_A &&
 	       pd->conn->link.version >= 119 &&
-	       pd->state.disk == DRBD_D_OUTDATED && lagged &&
-	       drbd_uuid_equal(lagged, dev->uuids.exposed);
+	       pd->state.disk == DRBD_D_OUTDATED &&
+	       drbd_lagging_nodes(pd->dev) & drbd_node_mask(pd->conn->node_id);
 }
 
 /*
