@@ -290,7 +290,12 @@ bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 	if (!env.peer[node].uuids)
 		return false;
 	flags = drbd_volume_uuid_flags(pd);
-	/* drbd_mirror_outranks() takes a bit. */
+	/*
+	 * A mirror only asks to be the source if it has bits for the peer, or
+	 * every connect would start a resync; see drbd_mirror_outranks(). Here
+	 * the bits may all be on the peer, so set one. Any block will do, as
+	 * the resync covers the bits of both nodes.
+	 */
 	if (!drbd_strategy_is_source(pd->hs.d.strategy) &&
 	    !(pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY) &&
 	    env.disk == DRBD_D_UP_TO_DATE && drbd_peer_may_pass_on_lag(pd))
