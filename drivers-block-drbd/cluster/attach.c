@@ -510,7 +510,6 @@ static void drbd_attach_install_backing(struct drbd_attach_ctx *a)
 	if (dev->sb.flags & DRBD_MDF_CRASHED_PRIMARY && !dev->was_attached &&
 	    st->s.old.role != DRBD_ROLE_PRIMARY) {
 		sd->old.crashed_primary = true;
-		dev->crash_uuid = dev->sb.current_uuid;
 		dev->crash_owed = ~0ULL;
 		/*
 		 * The crash alone causes a resync. Bits in dev->synced would

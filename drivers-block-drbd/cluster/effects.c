@@ -151,6 +151,11 @@ static void drbd_state_refresh_peer(struct drbd_states *st,
 			 pd->state.disk == DRBD_D_UP_TO_DATE;
 	sp->bitmap = pd->conf.bitmap;
 	sp->uuids_received = pd->uuids_valid;
+	/* Our sync source now has the data of a Primary that we do not follow. */
+	if (drbd_repl_is_target(sp->old.repl) &&
+	    !drbd_uuid_equal(sp->current_uuid, pd->uuids.current_uuid) &&
+	    !drbd_state_peer_is_primary(&st->s))
+		st->s.dev[d].md_flags &= ~DRBD_MDF_SYNC_MIRROR;
 	sp->current_uuid = pd->uuids_valid ? pd->uuids.current_uuid : 0;
 	sp->peer_oos_bits = pd->uuids_valid ? pd->uuids.dirty_bits : 0;
 	sp->is_target = sp->old.repl == DRBD_R_ESTABLISHED &&

@@ -289,6 +289,17 @@ static void drbd_resync_drop_foreign_uuid(struct drbd_peer_device *pd)
 		pd->resync.start_uuid = ids->current_uuid;
 }
 
+/*
+ * The resync has replaced the last writes of a crashed Primary. With protocol A
+ * or B, DRBD_UUID_FLAG_CRASHED_PRIMARY would still make us the source, even for
+ * a disk that has completed writes which we lack.
+ */
+static void drbd_resync_forget_crash(struct drbd_device *dev)
+{
+	drbd_req_state(dev)->old.crashed_primary = false;
+	dev->crash_owed = 0;
+}
+
 static void drbd_resync_adopt_uuids(struct drbd_peer_device *pd,
 				    const struct drbd_resync_result *result,
 				    struct drbd_resync_findings *found)
@@ -312,6 +323,7 @@ static void drbd_resync_adopt_uuids(struct drbd_peer_device *pd,
 	if (!drbd_uuid_equal(dev->uuids.current_uuid, pd->uuids.current_uuid)) {
 		dev->outdated &= drbd_source_follows_fencer(pd);
 		dev->orphaned = 0;
+		drbd_resync_forget_crash(dev);
 	}
 	found->outdated = drbd_uuid_resync_finished(&dev->uuids, &env,
 						    pd->conn->node_id,

@@ -859,9 +859,6 @@ void drbd_resync_yield_to_mirrors(struct drbd_peer_device *pd)
 	    pd->state.role == DRBD_ROLE_PRIMARY ||
 	    !drbd_uuid_equal(dev->uuids.current_uuid, pd->uuids.current_uuid))
 		return;
-	/* After a takeover, it may be our protocol C peers that lag. */
-	if (!drbd_uuid_equal(dev->uuids.current_uuid, dev->crash_uuid))
-		return;
 	for (c = 0; c < s->nconn; c++) {
 		int node = s->conn[c].node_id;
 		struct drbd_peer_device *mirror = drbd_device_peer(dev, node);

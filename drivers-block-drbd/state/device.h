@@ -178,7 +178,6 @@ struct drbd_read_counters {
  * @waiting: bios waiting for admission [S]
  * @refused: bios that a peer refused while it counted as UpToDate [S]
  * @refused_work: moves @refused to @waiting, and has that checked again
- * @crash_uuid: the current UUID with which we attached as a crashed Primary
  * @crash_owed: mask of peers that may differ because we crashed as Primary, or
  *   won a tie as a mirror [S]
  * @remote_copy: since it last had a Primary peer, this disk has been resynced
@@ -355,7 +354,6 @@ struct drbd_device {
 	struct bio_list waiting;
 	struct bio_list refused;
 	struct delayed_work refused_work;
-	u64 crash_uuid;
 	u64 crash_owed;
 	bool remote_copy;
 	u64 orphaned;
