@@ -71,6 +71,7 @@ static const struct rows_field rows_fields[] = {
 	ROWS_CONF("unwritten", 'R', 'B', drbd_state_vector, unwritten),
 	ROWS_VAL("cs", 'C', 'C', drbd_conn_vals, cstate),
 	ROWS_VAL("peer", 'C', 'R', drbd_conn_vals, peer_role),
+	ROWS_CONF("async", 'C', 'B', drbd_state_conn, async),
 	ROWS_VAL("susp_fen", 'C', 'B', drbd_conn_vals, susp_fen),
 	ROWS_VAL("notice", 'C', 'B', drbd_conn_vals, lost_primary_notice),
 	ROWS_VAL("may_be_primary", 'C', 'B', drbd_conn_vals, may_be_primary),

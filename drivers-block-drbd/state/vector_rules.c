@@ -321,6 +321,19 @@ bool drbd_state_peer_is_primary(const struct drbd_state_vector *s)
 	return false;
 }
 
+/* Does disk @d follow a Primary with protocol A or B, so that it may lag? */
+bool drbd_state_follows_async(const struct drbd_state_vector *s, unsigned int d)
+{
+	unsigned int c;
+
+	for (c = 0; c < s->nconn; c++) {
+		if (s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY &&
+		    s->conn[c].async)
+			return s->dev[d].new.disk >= DRBD_D_INCONSISTENT;
+	}
+	return false;
+}
+
 /* Can fencing let the peer @c resume I/O alone, be it by restoring quorum? */
 bool drbd_state_relies_on_fencing(const struct drbd_state_vector *s,
 				  unsigned int c)
