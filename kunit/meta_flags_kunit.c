@@ -169,6 +169,19 @@ static void flags_detach_without_log_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, device_flags(DRBD_MDF_AL_DISABLED, &state) & crashed);
 }
 
+static void flags_resync_origin_test(struct kunit *test)
+{
+	u32 origin = DRBD_MDF_REMOTE_COPY | DRBD_MDF_OVERWRITTEN;
+	struct md_state state = { DRBD_D_UP_TO_DATE, SEC, .peer_up_to_date = true };
+
+	expect_flag(test, &state, origin, KEEP);
+	state.peer_primary = true;
+	expect_flag(test, &state, origin, CLEAR);
+	state.peer_primary = false;
+	state.role = PRI;
+	expect_flag(test, &state, origin, CLEAR);
+}
+
 static void flags_quorum_test(struct kunit *test)
 {
 	struct md_state state = { .disk = DRBD_D_FAILED, .role = SEC };
@@ -382,6 +395,7 @@ static struct kunit_case flags_cases[] = {
 	KUNIT_CASE_PARAM(flags_primary_ind_test, primary_gen_params),
 	KUNIT_CASE(flags_crashed_primary_test),
 	KUNIT_CASE(flags_detach_without_log_test),
+	KUNIT_CASE(flags_resync_origin_test),
 	KUNIT_CASE(flags_quorum_test),
 	KUNIT_CASE_PARAM(flags_data_test, data_gen_params),
 	KUNIT_CASE(flags_disk_round_trip_test),

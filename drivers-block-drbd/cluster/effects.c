@@ -172,7 +172,6 @@ static void drbd_state_refresh_peer(struct drbd_states *st,
 		pd->mirror_yields = false;
 		pd->mirror_until = 0;
 	}
-	dev->remote_copy &= !drbd_state_peer_is_primary(&st->s);
 }
 
 static void drbd_state_refresh_inputs(struct drbd_states *st)

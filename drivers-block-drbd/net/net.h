@@ -56,6 +56,7 @@ int drbd_send_sync_param(struct drbd_peer_device *pd);
 bool drbd_owes_crash_resync(struct drbd_peer_device *pd, bool connecting);
 bool drbd_crash_outranks_disks(const struct drbd_connection *conn);
 bool drbd_mirror_outranks(struct drbd_peer_device *pd);
+bool drbd_yields_to_mirror(struct drbd_peer_device *pd);
 u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd);
 int drbd_send_uuids(struct drbd_peer_device *pd, u64 flags);
 int drbd_send_state(struct drbd_peer_device *pd, struct drbd_wire_state state);

@@ -554,6 +554,19 @@ bool drbd_mirror_outranks(struct drbd_peer_device *pd)
 	       drbd_oos_from_writes(dev, pd->conn->node_id);
 }
 
+/*
+ * May this peer have flushed writes that a resync has undone on our disk? We
+ * then make no claim in a handshake, and are its target after a recheck.
+ */
+bool drbd_yields_to_mirror(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	int d = drbd_states_dev(st, pd->dev->volume);
+
+	return st->s.dev[d].md_flags & DRBD_MDF_OVERWRITTEN &&
+	       pd->conn->conf.wire_protocol == DRBD_PROTOCOL_C;
+}
+
 /* Do we ask this peer to overwrite our data? */
 static bool discards_own_data(struct drbd_peer_device *pd,
 			      const struct drbd_state_dev *sd, bool connecting,
@@ -679,9 +692,14 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 		.synced = dev->synced & peer && !pd->no_claim && !pd->outlived,
 		.settled = dev->settled & peer || yields,
 	};
+	u64 flags = uuid_flags_for_version(pd, &own);
 
 	lockdep_assert_held(&dev->res->st.lock);
-	return uuid_flags_for_version(pd, &own);
+	/* A restarted mirror yields to RECONNECT; see drbd_peer_outlived_us(). */
+	if (drbd_yields_to_mirror(pd))
+		flags &= ~(DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM |
+			   DRBD_UUID_FLAG_RECONNECT);
+	return flags;
 }
 
 /*

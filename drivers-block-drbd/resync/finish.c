@@ -300,6 +300,23 @@ static void drbd_resync_forget_crash(struct drbd_device *dev)
 	dev->crash_owed = 0;
 }
 
+/*
+ * DRBD_MDF_OVERWRITTEN dates from the start of a resync. It only stays if the
+ * last source may lag too, and if no other Primary has taken over since.
+ */
+static void drbd_resync_settle_overwrite(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_state_dev *sd = drbd_req_state(dev);
+
+	if (pd->conn->conf.wire_protocol == DRBD_PROTOCOL_C ||
+	    pd->resync.crashed_source ||
+	    !drbd_uuid_equal(dev->uuids.current_uuid, pd->uuids.current_uuid))
+		sd->md_flags &= ~DRBD_MDF_OVERWRITTEN;
+	if (sd->md_flags & DRBD_MDF_OVERWRITTEN)
+		drbd_resync_forget_crash(dev);
+}
+
 static void drbd_resync_adopt_uuids(struct drbd_peer_device *pd,
 				    const struct drbd_resync_result *result,
 				    struct drbd_resync_findings *found)
@@ -318,7 +335,7 @@ static void drbd_resync_adopt_uuids(struct drbd_peer_device *pd,
 	dev->uncompared = ~drbd_node_mask(pd->conn->node_id);
 	dev->stable_source = pd->uuids.flags & DRBD_UUID_FLAG_STABLE ?
 			     drbd_node_mask(pd->conn->node_id) : 0;
-	drbd_resync_yield_to_mirrors(pd);
+	drbd_resync_settle_overwrite(pd);
 	/* An outdate command and unacked writes concern the old generation. */
 	if (!drbd_uuid_equal(dev->uuids.current_uuid, pd->uuids.current_uuid)) {
 		dev->outdated &= drbd_source_follows_fencer(pd);
@@ -442,8 +459,8 @@ static void drbd_resync_inherit(struct drbd_peer_device *pd)
 	pd->dev->crash_owed = ~drbd_node_mask(pd->conn->node_id);
 	if (pd->conn->conf.wire_protocol == DRBD_PROTOCOL_C)
 		return;
-	pd->dev->remote_copy = true;
-	drbd_req_state(pd->dev)->md_flags |= DRBD_MDF_SYNC_MIRROR;
+	drbd_req_state(pd->dev)->md_flags |= DRBD_MDF_SYNC_MIRROR |
+					     DRBD_MDF_REMOTE_COPY;
 }
 
 /* Reassess the peers' disk states against our new data generation. */
@@ -534,7 +551,8 @@ drbd_resync_finish_state_change(struct drbd_peer_device *pd, u64 outdated,
 	st->s.dev[d].new.disk = result.disk;
 	if (result.flags & DRBD_FINISH_INHERIT) {
 		drbd_resync_inherit(pd);
-	} else if (input->target && !input->source_crashed && dev->remote_copy) {
+	} else if (input->target && !input->source_crashed &&
+		   st->s.dev[d].md_flags & DRBD_MDF_REMOTE_COPY) {
 		dev->crash_owed = 0;
 		st->s.dev[d].md_flags &= ~DRBD_MDF_SYNC_MIRROR;
 	}

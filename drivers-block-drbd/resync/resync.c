@@ -722,6 +722,7 @@ void drbd_resync_both_up_to_date(struct drbd_device *dev, int node, bool anew)
 	lockdep_assert_held(&dev->res->st.lock);
 	if (!pd)
 		return;
+	pd->resync.lacks |= drbd_yields_to_mirror(pd);
 	if (anew)
 		drbd_recheck_restart(pd);
 	else

@@ -818,58 +818,30 @@ static bool drbd_resync_may_start(struct drbd_peer_device *pd, bool target)
  * from @pd? DRBD_MDF_SYNC_MIRROR then keeps an asynchronous peer from undoing
  * them, even after a restart. A source that is @crashed has them. So has one
  * with protocol C in our generation, if we were that Primary or its mirror, but
- * not if we are at a remote site; see drbd_resync_inherit().
+ * not if we are at a remote site; see drbd_resync_inherit(). An asynchronous
+ * source may undo them instead, which DRBD_MDF_OVERWRITTEN records.
  */
 static void drbd_resync_update_mirror(struct drbd_peer_device *pd, bool crashed)
 {
 	const struct drbd_state_vector *s = &pd->dev->res->st.s;
 	struct drbd_state_dev *sd = drbd_req_state(pd->dev);
 	bool async = pd->conn->conf.wire_protocol != DRBD_PROTOCOL_C;
+	bool local = !(sd->md_flags & DRBD_MDF_REMOTE_COPY) &&
+		     drbd_uuid_equal(pd->uuids.current_uuid,
+				     pd->dev->uuids.current_uuid);
 	bool mirror = crashed && !async;
 	unsigned int c;
 
-	if (!async && !pd->dev->remote_copy &&
-	    drbd_uuid_equal(pd->uuids.current_uuid,
-			    pd->dev->uuids.current_uuid))
+	if (local && !crashed && drbd_crash_outranks_disks(pd->conn) &&
+	    (sd->old.crashed_primary || sd->md_flags & DRBD_MDF_SYNC_MIRROR))
+		sd->md_flags |= DRBD_MDF_OVERWRITTEN;
+	if (local && !async)
 		mirror |= sd->old.crashed_primary;
 	else
 		sd->md_flags &= ~DRBD_MDF_SYNC_MIRROR;
 	for (c = 0; mirror && c < s->nconn; c++) {
 		if (s->conn[c].async)
 			sd->md_flags |= DRBD_MDF_SYNC_MIRROR;
-	}
-}
-
-/*
- * A crashed Primary that is resynced from an asynchronous peer in its own
- * generation may lose completed writes. Its protocol C peers still have them.
- * So make no claim against those, and let them win the recheck. Call at the end
- * of the resync from @pd, before adopting its UUIDs.
- */
-void drbd_resync_yield_to_mirrors(struct drbd_peer_device *pd)
-{
-	struct drbd_device *dev = pd->dev;
-	const struct drbd_state_vector *s = &dev->res->st.s;
-	unsigned int c;
-
-	lockdep_assert_held(&dev->res->st.lock);
-
-	if (!drbd_req_state(dev)->old.crashed_primary || dev->remote_copy ||
-	    !drbd_crash_outranks_disks(pd->conn) || pd->resync.crashed_source ||
-	    pd->state.role == DRBD_ROLE_PRIMARY ||
-	    !drbd_uuid_equal(dev->uuids.current_uuid, pd->uuids.current_uuid))
-		return;
-	for (c = 0; c < s->nconn; c++) {
-		int node = s->conn[c].node_id;
-		struct drbd_peer_device *mirror = drbd_device_peer(dev, node);
-
-		if (!mirror || s->conn[c].async)
-			continue;
-		mirror->resync.lacks = true;
-		dev->synced &= ~drbd_node_mask(node);
-		dev->crash_owed &= ~drbd_node_mask(node);
-		/* Or a restarted mirror yields; see drbd_peer_outlived_us(). */
-		clear_bit(DRBD_CONN_RECONNECT, &mirror->conn->flags);
 	}
 }
 

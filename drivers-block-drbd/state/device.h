@@ -180,8 +180,6 @@ struct drbd_read_counters {
  * @refused_work: moves @refused to @waiting, and has that checked again
  * @crash_owed: mask of peers that may differ because we crashed as Primary, or
  *   won a tie as a mirror [S]
- * @remote_copy: since it last had a Primary peer, this disk has been resynced
- *   from a crashed Primary or a mirror, with protocol A or B [S]
  * @orphaned: peers that may lack writes of a lost Primary [S]
  * @lagged: by node id, the generation of which it may lack completed writes [S]
  * @unflushed: likewise, but only if it has lost its write cache [S]
@@ -355,7 +353,6 @@ struct drbd_device {
 	struct bio_list refused;
 	struct delayed_work refused_work;
 	u64 crash_owed;
-	bool remote_copy;
 	u64 orphaned;
 	u64 lagged[DRBD_NODES];
 	u64 unflushed[DRBD_NODES];

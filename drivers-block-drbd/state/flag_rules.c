@@ -136,6 +136,8 @@ u32 drbd_md_device_flags(const struct drbd_state_vector *s, unsigned int d)
 		return flags;
 	flags = md_assign_flag(flags, DRBD_MDF_SYNC_MIRROR,
 			       md_is_sync_mirror(s, d));
+	if (s->new.role == DRBD_ROLE_PRIMARY || drbd_state_peer_is_primary(s))
+		flags &= ~(DRBD_MDF_REMOTE_COPY | DRBD_MDF_OVERWRITTEN);
 	flags = md_assign_flag(flags, DRBD_MDF_PRIMARY_LOST_QUORUM,
 			       dev->primary_lost_quorum);
 	return md_assign_flag(flags, DRBD_MDF_HAVE_QUORUM, dev->have_quorum);

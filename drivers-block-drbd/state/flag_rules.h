@@ -29,6 +29,16 @@
 #define DRBD_MDF_HAVE_QUORUM		BIT(10)
 /* Has followed a Primary with protocol C; some peer has A or B. */
 #define DRBD_MDF_SYNC_MIRROR		BIT(24)
+/*
+ * Since it last saw a Primary, the disk has been resynced from a crashed Primary
+ * or a mirror with protocol A or B. So its protocol C peers may lag.
+ */
+#define DRBD_MDF_REMOTE_COPY		BIT(25)
+/*
+ * The disk had all flushed writes of a lost Primary, until a resync from a peer
+ * that may lag. Its protocol C peers still have them.
+ */
+#define DRBD_MDF_OVERWRITTEN		BIT(26)
 
 /* Device flags of version 8 that are peer flags in version 9 */
 #define DRBD_MDF_V08_CONNECTED_IND	BIT(2)
