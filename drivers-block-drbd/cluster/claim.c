@@ -181,7 +181,8 @@ static bool drbd_mirror_keeps_tie(struct drbd_peer_device *pd,
 /*
  * This disk has the last writes of a lost Primary, and its asynchronous peer has
  * marked blocks for it. A disk that lags may have overwritten those, even if the
- * two of us were in sync before.
+ * two of us were in sync before. A peer that sends CRASHED_PRIMARY does not
+ * count: it could win a handshake, even with a worse disk.
  */
 static bool drbd_peer_may_pass_on_lag(struct drbd_peer_device *pd)
 {
@@ -190,6 +191,7 @@ static bool drbd_peer_may_pass_on_lag(struct drbd_peer_device *pd)
 	return (sd->md_flags & DRBD_MDF_SYNC_MIRROR || sd->old.crashed_primary) &&
 	       drbd_crash_outranks_disks(pd->conn) && pd->uuids.dirty_bits &&
 	       pd->uuids.flags & DRBD_UUID_FLAG_STABLE &&
+	       !(pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY) &&
 	       pd->state.role != DRBD_ROLE_PRIMARY &&
 	       pd->dev->res->st.s.old.role != DRBD_ROLE_PRIMARY &&
 	       drbd_uuid_equal(pd->uuids.current_uuid,
@@ -199,8 +201,7 @@ static bool drbd_peer_may_pass_on_lag(struct drbd_peer_device *pd)
 /*
  * Call with the UUIDs of a connected peer. If they end its resync from a third
  * node, a comparison or a recheck could make it our source. Only a handshake
- * lets a mirror prevail, so reconnect instead and return true. But a crashed
- * Primary would win that handshake, even with a worse disk.
+ * lets a mirror prevail, so reconnect instead and return true.
  */
 bool drbd_reconnect_as_mirror(struct drbd_peer_device *pd)
 {
@@ -208,7 +209,6 @@ bool drbd_reconnect_as_mirror(struct drbd_peer_device *pd)
 		if (drbd_pd_repl(pd) == DRBD_R_OFF ||
 		    drbd_pd_state(pd)->old.disk != DRBD_D_INCONSISTENT ||
 		    pd->uuids.flags & DRBD_UUID_FLAG_INCONSISTENT ||
-		    pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY ||
 		    !drbd_peer_may_pass_on_lag(pd))
 			return false;
 	}
@@ -297,7 +297,6 @@ bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 	 * the resync covers the bits of both nodes.
 	 */
 	if (!drbd_strategy_is_source(pd->hs.d.strategy) &&
-	    !(pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY) &&
 	    env.disk == DRBD_D_UP_TO_DATE && drbd_peer_may_pass_on_lag(pd))
 		drbd_oos_update_peer(dev, node, 0, SECTOR_SIZE, true);
 	/* Keep our data if the winner of a split brain has lost its own. */
