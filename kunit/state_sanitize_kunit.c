@@ -635,6 +635,17 @@ static void lost_primary_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, loss_holds_io(test, "OFF1 role=Pri disk=Diskless c0.peer=Pri"));
 }
 
+static void remote_reads_test(struct kunit *test)
+{
+	KUNIT_EXPECT_TRUE(test, loss_holds_io(test,
+					      "role=Pri c1.two-primaries=1 c1.may_be_primary=1"));
+	KUNIT_EXPECT_FALSE(test, loss_holds_io(test, "role=Pri c1.two-primaries=1"));
+	KUNIT_EXPECT_FALSE(test, loss_holds_io(test, "role=Pri c1.may_be_primary=1"));
+	KUNIT_EXPECT_FALSE(test, loss_holds_io(test, "c1.two-primaries=1 c1.may_be_primary=1"));
+	KUNIT_EXPECT_FALSE(test, loss_holds_io(test,
+					       "role=Pri c0.two-primaries=1 c0.may_be_primary=1"));
+}
+
 static struct kunit_case sanitize_cases[] = {
 	KUNIT_CASE_PARAM(rule_test, rule_gen_params),
 	KUNIT_CASE_PARAM(select_test, select_gen_params),
@@ -642,6 +653,7 @@ static struct kunit_case sanitize_cases[] = {
 	KUNIT_CASE(keep_replication_test),
 	KUNIT_CASE(lost_voter_test),
 	KUNIT_CASE(lost_primary_test),
+	KUNIT_CASE(remote_reads_test),
 	{}
 };
 

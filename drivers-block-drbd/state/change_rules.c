@@ -1119,6 +1119,36 @@ static void hold_for_lost_primary(const struct rule_ctx *at)
 	hold_io(at);
 }
 
+/* Is a connected peer a second Primary, or has it asked to become one? */
+static bool second_primary_connected(const struct drbd_state_vector *s)
+{
+	unsigned int c;
+
+	for (c = 0; c < s->nconn; c++) {
+		const struct drbd_state_conn *conn = &s->conn[c];
+
+		if (conn->two_primaries && conn->old.may_be_primary &&
+		    conn->new.cstate == DRBD_C_CONNECTED)
+			return true;
+	}
+	return false;
+}
+
+/*
+ * A second Primary may still be connected to the lost disk, and would read from
+ * it what our next writes replace. So suspend I/O until that disk is outdated.
+ */
+static void hold_for_remote_reads(const struct rule_ctx *at)
+{
+	const struct drbd_state_pd *pd = at->pd;
+
+	if (at->s->new.role == DRBD_ROLE_PRIMARY && pd->bitmap &&
+	    pd->old.repl != DRBD_R_OFF && pd->new.disk == DRBD_D_UNKNOWN &&
+	    second_primary_connected(at->s) &&
+	    drbd_state_has_good_data(at->s, at->d, DRBD_NEW))
+		hold_io(at);
+}
+
 /*
  * Suspend I/O until data is accessible and members that are not directly
  * connected, and thus would miss writes, have been outdated.
@@ -1254,6 +1284,7 @@ void drbd_state_sanitize_io(struct drbd_state_vector *s, unsigned int flags)
 	apply_rule_to_peers(s, flags, hold_for_lost_voter);
 	apply_rule_to_devs(s, flags, hold_for_borrowed_quorum);
 	apply_rule_to_peers(s, flags, hold_for_lost_primary);
+	apply_rule_to_peers(s, flags, hold_for_remote_reads);
 	apply_rule_to_peers(s, flags, fence_with_regained_data);
 	suspend_without_data(s);
 	s->new.susp_quorum = s->suspend_on_no_quorum &&
