@@ -344,7 +344,8 @@ static bool drbd_source_before_peer(struct drbd_peer_device *pd,
 /*
  * The peer asks for a resync while we wait for its bitmap. Unless its disk is
  * better than Outdated, it waits for ours too, so one of the two has to become
- * the source. Returns true if that is this node.
+ * the source. Returns true if that is this node. A request that follows the
+ * peer's bitmap is obsolete: the peer has become the source, and sends no other.
  */
 bool drbd_resync_request_yield(struct drbd_peer_device *pd)
 {
@@ -356,6 +357,7 @@ bool drbd_resync_request_yield(struct drbd_peer_device *pd)
 	chg.cause = "resync-request";
 	sp = drbd_pd_state(pd);
 	if (!sp || sp->old.repl != DRBD_R_WF_BITMAP_T ||
+	    pd->resync.rx_open || pd->resync.rx_done ||
 	    sp->old.disk > DRBD_D_OUTDATED ||
 	    !drbd_source_before_peer(pd, sp->old.disk)) {
 		drbd_change_cancel(&chg);
