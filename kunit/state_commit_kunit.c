@@ -240,6 +240,9 @@ static const struct bits_row bits_rows[] = {
 	{ "crashed Primary: follows with protocol A",
 	  "crashed_primary=1 disk=Outdated c0.peer=Pri c0.async=1", "p0.rs_susp_user=1", 0,
 	  "crashed_primary=0" },
+	{ "crashed Primary: no other disk can follow",
+	  "crashed_primary=1 disk=Outdated c0.peer=Pri c0.async=1 p0.bitmap=0",
+	  "p0.rs_susp_user=1", 0, "crashed_primary=1" },
 	{ "reconciliation: ends", "p0.repl=SyncTarget p0.resync_active=1 disk=Inconsistent\n"
 	  "p0.reconcile_running=1 p0.reconcile_owed=1", "p0.repl=Established p0.resync_active=0",
 	  0, "p0.reconcile_running=0 p0.reconcile_owed=0" },

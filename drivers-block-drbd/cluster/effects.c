@@ -174,6 +174,16 @@ static void drbd_state_refresh_peer(struct drbd_states *st,
 	}
 }
 
+/*
+ * @nodes may get writes of a new Primary before we do. Our bits remain a reason
+ * for a resync, but no longer make us its source in any case.
+ */
+static void drbd_crash_superseded(struct drbd_device *dev, u64 nodes)
+{
+	dev->orphaned |= dev->crash_owed & nodes;
+	dev->crash_owed &= ~nodes;
+}
+
 static void drbd_state_refresh_inputs(struct drbd_states *st)
 {
 	struct drbd_resource *res = drbd_states_resource(st);
@@ -238,6 +248,7 @@ static void drbd_state_refresh_inputs(struct drbd_states *st)
 			sd->slot_flags[i] = dev->uuids.slots[i].flags;
 		for (c = 0; c < s->nconn; c++)
 			drbd_state_refresh_peer(st, dev, d, c);
+		drbd_crash_superseded(dev, drbd_state_may_overtake(s, d));
 		sd->unwritten = !dev->has_written;
 		sd->idle = list_empty(&res->writes);
 		sd->unlogged_writes = sd->md_flags & DRBD_MDF_AL_DISABLED &&

@@ -443,14 +443,6 @@ void drbd_device_state_changed(struct drbd_device *dev)
 	/* Others may go on without us, or we may give up our generation. */
 	if (s->dev[d].old.disk != DRBD_D_UP_TO_DATE || !s->dev[d].old.quorum)
 		dev->outlived = 0;
-	/*
-	 * A mirror of the new Primary may get ahead of us. Our bits remain a
-	 * reason for a resync, but no longer make us its source in any case.
-	 */
-	if (drbd_state_follows_async(s, d)) {
-		dev->orphaned |= dev->crash_owed;
-		dev->crash_owed = 0;
-	}
 	for (c = 0; c < s->nconn; c++)
 		drbd_peer_device_state_changed(dev, d, c);
 }

@@ -264,7 +264,7 @@ static void stage_dev(struct drbd_state_vector *s, unsigned int d,
 		dev->new.primary_lost_quorum = false;
 	else if (s->new.role == DRBD_ROLE_PRIMARY && !dev->new.have_quorum)
 		dev->new.primary_lost_quorum = true;
-	if (both_up_to_date(s, d) || drbd_state_follows_async(s, d))
+	if (both_up_to_date(s, d) || drbd_state_may_overtake(s, d))
 		dev->new.crashed_primary = false;
 	if (state_demotes(s))
 		dev->new.want_new_uuid = false;

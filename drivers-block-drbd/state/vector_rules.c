@@ -321,17 +321,28 @@ bool drbd_state_peer_is_primary(const struct drbd_state_vector *s)
 	return false;
 }
 
-/* Does disk @d follow a Primary with protocol A or B, so that it may lag? */
-bool drbd_state_follows_async(const struct drbd_state_vector *s, unsigned int d)
+/*
+ * If disk @d follows a Primary with protocol A or B, it may lag. Returns the
+ * mask of the peers that may then get ahead of it within its generation: those
+ * that the Primary can reach, and those that are due for a resync to it. For any
+ * other, the Primary starts a new generation before it writes.
+ */
+u64 drbd_state_may_overtake(const struct drbd_state_vector *s, unsigned int d)
 {
+	bool lags = false;
+	u64 nodes = 0;
 	unsigned int c;
 
 	for (c = 0; c < s->nconn; c++) {
-		if (s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY &&
-		    s->conn[c].async)
-			return s->dev[d].new.disk >= DRBD_D_INCONSISTENT;
+		const struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
+		const struct drbd_state_conn *conn = &s->conn[c];
+		u64 node = drbd_node_mask(conn->node_id);
+
+		lags |= conn->new.peer_role == DRBD_ROLE_PRIMARY && conn->async;
+		if (pd->bitmap && (s->new.members & node || pd->bitmap_uuid))
+			nodes |= node;
 	}
-	return false;
+	return lags && s->dev[d].new.disk >= DRBD_D_INCONSISTENT ? nodes : 0;
 }
 
 /* Can fencing let the peer @c resume I/O alone, be it by restoring quorum? */

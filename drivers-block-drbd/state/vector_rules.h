@@ -360,7 +360,7 @@ bool drbd_state_all_quorate(const struct drbd_state_vector *s,
 bool drbd_state_escapes_fencing(const struct drbd_state_vector *s,
 				unsigned int d);
 bool drbd_state_peer_is_primary(const struct drbd_state_vector *s);
-bool drbd_state_follows_async(const struct drbd_state_vector *s, unsigned int d);
+u64 drbd_state_may_overtake(const struct drbd_state_vector *s, unsigned int d);
 bool drbd_state_relies_on_fencing(const struct drbd_state_vector *s,
 				  unsigned int c);
 bool drbd_state_may_fence_us(const struct drbd_state_vector *s, unsigned int c);
