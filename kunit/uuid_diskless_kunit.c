@@ -628,7 +628,7 @@ static void diskless_revert_test(struct kunit *test)
 	const struct drbd_exposed_uuid used = { .last_used = B };
 	const struct drbd_uuid_slot waits = { .confirmed = A };
 	const struct drbd_uuid_slot behind = { .uuid = A };
-	const enum drbd_node_role role = DRBD_ROLE_PRIMARY;
+	enum drbd_node_role role = DRBD_ROLE_PRIMARY;
 	struct fixture *f = setup(test, 0, B);
 	struct drbd_peer_uuids *view = &f->view[1];
 
@@ -638,6 +638,16 @@ static void diskless_revert_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_may_revert(&f->ids, view, &waits, &used, role));
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_may_revert(&f->ids, view, &behind, &unused, role));
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_may_revert(&f->ids, view, NULL, &unused, role));
+
+	/* Only a Secondary follows a peer that has continued without B. */
+	*view = (struct drbd_peer_uuids) { .current_uuid = D, .history = { A } };
+	f->ids.exposed = B;
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_may_revert(&f->ids, view, &waits, &used, role));
+	role = DRBD_ROLE_SECONDARY;
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_may_revert(&f->ids, view, &waits, &used, role));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_may_revert(&f->ids, view, &behind, &used, role));
+	view->history[1] = B;
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_may_revert(&f->ids, view, &waits, &used, role));
 }
 
 /* Our UUID A has crossed B from another Primary. Both were meant for node 1. */

@@ -519,13 +519,16 @@ void drbd_connect_work(struct work_struct *work)
  */
 bool drbd_exposed_revert(struct drbd_peer_device *pd, struct drbd_uuid_env *env)
 {
-	const struct drbd_uuid_slot *slot = NULL;
-	u64 uuid = pd->uuids.current_uuid;
 	struct drbd_device *dev = pd->dev;
+	const struct drbd_uuid_slot *slot = &dev->uuids.slots[pd->conn->node_id];
+	bool async = pd->conn->conf.wire_protocol == DRBD_PROTOCOL_A;
+	u64 uuid = pd->uuids.current_uuid;
 	int n;
 
-	if (pd->conn->conf.wire_protocol != DRBD_PROTOCOL_A)
-		slot = &dev->uuids.slots[pd->conn->node_id];
+	/* Follow a successor only if our disk can too; see revert_allowed(). */
+	if (drbd_uuid_equal(uuid, slot->confirmed) ? async :
+	    !dev->res->st.s.quorum_on && (async || drbd_multi_primary(dev->res)))
+		slot = NULL;
 	drbd_add_last_peer_uuids(dev, env);
 	/* A connected, UpToDate disk may be about to report the UUID. */
 	if (env->peer[pd->conn->node_id].disk != DRBD_D_UP_TO_DATE &&

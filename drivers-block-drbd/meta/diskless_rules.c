@@ -468,9 +468,9 @@ bool drbd_diskless_peer_ahead(const struct drbd_uuids *ids,
  * Does the peer have all that was completed here, although it lacks the exposed
  * UUID? For a Primary, it must also have nothing from elsewhere.
  *
- * @slot is the peer's slot, or NULL if writes complete without waiting for it.
- * If the last UUID of our detached disk was to reach the peer but never did, no
- * write has completed in that generation either.
+ * @slot is the peer's slot, or NULL to go by @exposed alone. If the last UUID of
+ * our detached disk was to reach the peer but never did, that generation is
+ * unused too; see revert_unused_generation().
  */
 bool drbd_diskless_may_revert(const struct drbd_uuids *ids,
 			      const struct drbd_peer_uuids *view,
@@ -481,7 +481,10 @@ bool drbd_diskless_may_revert(const struct drbd_uuids *ids,
 	bool unused = exposed_is_unused(ids, exposed, role);
 
 	if (slot && !slot->uuid && slot->confirmed &&
-	    drbd_uuid_equal(view->current_uuid, slot->confirmed) &&
+	    (drbd_uuid_equal(view->current_uuid, slot->confirmed) ||
+	     (role != DRBD_ROLE_PRIMARY &&
+	      drbd_peer_has_uuid(view, slot->confirmed) &&
+	      !drbd_peer_has_uuid(view, ids->current_uuid))) &&
 	    drbd_uuid_equal(ids->current_uuid,
 			    unused ? exposed->last_used : ids->exposed))
 		return true;
