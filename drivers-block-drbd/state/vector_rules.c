@@ -338,7 +338,10 @@ u64 drbd_state_may_overtake(const struct drbd_state_vector *s, unsigned int d)
 		const struct drbd_state_conn *conn = &s->conn[c];
 		u64 node = drbd_node_mask(conn->node_id);
 
-		lags |= conn->new.peer_role == DRBD_ROLE_PRIMARY && conn->async;
+		/* One of another generation may be a Primary that we replaced. */
+		if (conn->new.peer_role == DRBD_ROLE_PRIMARY && conn->async &&
+		    drbd_uuid_equal(pd->current_uuid, s->dev[d].current_uuid))
+			lags = true;
 		if (pd->bitmap && (s->new.members & node || pd->bitmap_uuid))
 			nodes |= node;
 	}
