@@ -67,6 +67,7 @@ static const struct rows_field rows_fields[] = {
 	ROWS_CONF("no_quorum_susp", 'R', 'B', drbd_state_vector, suspend_on_no_quorum),
 	ROWS_CONF("no_data_susp", 'R', 'B', drbd_state_vector, suspend_on_no_data),
 	ROWS_CONF("weak", 'R', 'B', drbd_state_vector, weak),
+	ROWS_CONF("reached", 'R', 'Q', drbd_state_vector, reached),
 	ROWS_CONF("peer_requests", 'R', 'B', drbd_state_vector, peer_requests),
 	ROWS_CONF("unwritten", 'R', 'B', drbd_state_vector, unwritten),
 	ROWS_VAL("cs", 'C', 'C', drbd_conn_vals, cstate),

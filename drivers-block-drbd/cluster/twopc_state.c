@@ -792,6 +792,7 @@ static void drbd_twopc_propose(struct drbd_resource *res,
 	if (drbd_twopc_is_empty(msg))
 		cl->attempt = 0;
 	st->s.new.members = apply->members;
+	st->s.reached = apply->members;
 	cl->known_lost &= ~apply->members | apply->departed;
 	if (drbd_twopc_is_connect(msg))
 		cl->known_lost = 0;

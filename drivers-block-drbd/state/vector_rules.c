@@ -329,6 +329,7 @@ bool drbd_state_peer_is_primary(const struct drbd_state_vector *s)
  */
 u64 drbd_state_may_overtake(const struct drbd_state_vector *s, unsigned int d)
 {
+	u64 members = s->new.members | s->reached;
 	bool lags = false;
 	u64 nodes = 0;
 	unsigned int c;
@@ -342,7 +343,7 @@ u64 drbd_state_may_overtake(const struct drbd_state_vector *s, unsigned int d)
 		if (conn->new.peer_role == DRBD_ROLE_PRIMARY && conn->async &&
 		    drbd_uuid_equal(pd->current_uuid, s->dev[d].current_uuid))
 			lags = true;
-		if (pd->bitmap && (s->new.members & node || pd->bitmap_uuid))
+		if (pd->bitmap && (members & node || pd->bitmap_uuid))
 			nodes |= node;
 	}
 	return lags && s->dev[d].new.disk >= DRBD_D_INCONSISTENT ? nodes : 0;

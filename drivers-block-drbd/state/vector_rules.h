@@ -306,6 +306,8 @@ struct drbd_state_vector {
 	bool unwritten;		/* no write since the promotion */
 	/* outdated for a Primary that is still not a neighbor */
 	bool weak;
+	/* members by the last COMMIT, even if that has changed no state here */
+	u64 reached;
 };
 
 /* @d and @c are indexes into @s->dev and @s->conn, here and in all rules. */
