@@ -514,21 +514,36 @@ void drbd_connect_work(struct work_struct *work)
 }
 
 /*
+ * The slot of @pd, if a missing confirmation in it allows us to give up the last
+ * UUID of our detached disk. Otherwise NULL.
+ */
+static const struct drbd_uuid_slot *
+drbd_slot_for_revert(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	const struct drbd_uuid_slot *slot = &dev->uuids.slots[pd->conn->node_id];
+	bool async = pd->conn->conf.wire_protocol == DRBD_PROTOCOL_A;
+
+	/* Nobody has taken over. With protocol A, we may have newer writes. */
+	if (drbd_uuid_equal(pd->uuids.current_uuid, slot->confirmed))
+		return async ? NULL : slot;
+	/* Follow a successor only if our disk can too; see revert_allowed(). */
+	if (dev->res->st.s.quorum_on)
+		return slot;
+	return async || drbd_multi_primary(dev->res) ? NULL : slot;
+}
+
+/*
  * Diskless: if the exposed UUID is unused or lost, and no disk has it, revert
  * to this peer's UUID, or another's newer one. Returns true if reverted.
  */
 bool drbd_exposed_revert(struct drbd_peer_device *pd, struct drbd_uuid_env *env)
 {
+	const struct drbd_uuid_slot *slot = drbd_slot_for_revert(pd);
 	struct drbd_device *dev = pd->dev;
-	const struct drbd_uuid_slot *slot = &dev->uuids.slots[pd->conn->node_id];
-	bool async = pd->conn->conf.wire_protocol == DRBD_PROTOCOL_A;
 	u64 uuid = pd->uuids.current_uuid;
 	int n;
 
-	/* Follow a successor only if our disk can too; see revert_allowed(). */
-	if (drbd_uuid_equal(uuid, slot->confirmed) ? async :
-	    !dev->res->st.s.quorum_on && (async || drbd_multi_primary(dev->res)))
-		slot = NULL;
 	drbd_add_last_peer_uuids(dev, env);
 	/* A connected, UpToDate disk may be about to report the UUID. */
 	if (env->peer[pd->conn->node_id].disk != DRBD_D_UP_TO_DATE &&
