@@ -103,7 +103,7 @@ static void failures_resend_test(struct kunit *test)
 {
 	struct cluster c;
 
-	/* S2 has it, S1 gets it resent; nothing differs in the end */
+	/* S1 gets it resent. S2 may have been resynced from S1, so it is retried. */
 	start(&c, 'C', EV(LOCAL_OK));
 	happen(&c, EV(WRITE_ACK), S2);
 	both(&c, EV(CONN_LOST_SUSPENDED));
@@ -113,7 +113,7 @@ static void failures_resend_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, c.completions, 0);
 	happen(&c, EV(WRITE_ACK), S1);
 	happen(&c, EV(BARRIER_ACK), S1);
-	expect_end(test, &c, DRBD_REQ_SUCCESS, 7, 0);
+	expect_end(test, &c, DRBD_REQ_RESTART, 7, 0);
 	/* only S1 has its dagtag from this connection */
 	KUNIT_EXPECT_EQ(test, drbd_request_sent_nodes(&c.req), BIT_ULL(S1));
 

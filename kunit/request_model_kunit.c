@@ -60,7 +60,7 @@ struct entry {
 	bool local_ok;
 	bool submitted;
 	bool held;	/* waits until I/O resumes */
-	bool doubt;	/* a resync may have undone it on a lost peer */
+	bool doubt;	/* a resync may have undone it on a peer */
 	bool completed;
 	bool settled;
 	bool unlogged;
@@ -194,7 +194,7 @@ static u32 model_complete(struct world *w, struct entry *e)
 	for (p = 0; p < PEERS; p++)
 		lost |= e->net[p].lost;
 	KUNIT_EXPECT_FALSE(w->test, fx & FX(MISUSE));
-	if (!ok && (!e->write || lost))
+	if (e->doubt || (!ok && (!e->write || lost)))
 		KUNIT_EXPECT_EQ(w->test, verdict.outcome, DRBD_REQ_RESTART);
 	else
 		KUNIT_EXPECT_EQ(w->test, verdict.outcome,
