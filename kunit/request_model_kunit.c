@@ -194,7 +194,7 @@ static u32 model_complete(struct world *w, struct entry *e)
 	for (p = 0; p < PEERS; p++)
 		lost |= e->net[p].lost;
 	KUNIT_EXPECT_FALSE(w->test, fx & FX(MISUSE));
-	if (e->doubt || (!ok && (!e->write || lost)))
+	if (ok ? e->doubt : !e->write || lost)
 		KUNIT_EXPECT_EQ(w->test, verdict.outcome, DRBD_REQ_RESTART);
 	else
 		KUNIT_EXPECT_EQ(w->test, verdict.outcome,
