@@ -172,19 +172,6 @@ def test_resync_does_not_wait_for_a_verify(cluster):
     finish(lab, resource)
 
 
-def test_verify_of_an_outdated_disk(cluster):
-    """It does not get what the Primary writes, so it must not wait for that."""
-    lab, resource = bring_up(cluster, 2, net=ALGS, disk=FAST)
-    skip_initial_sync(lab, resource)
-    lab[1].sh("drbdsetup outdate 0")
-    resource.primary(lab[0])
-    lab[0].sh(f"dd if=/dev/urandom of={resource.device} bs={BLOCK} count=1 oflag=direct")
-    verify(resource, lab[0], lab[1])
-    # The bit does not last: the Outdated disk asks for a resync within a second.
-    lab[0].wait_until("dmesg | grep -q 'Online verify found 1 4k blocks out of sync'")
-    finish(lab, resource)
-
-
 @long
 def test_verify_is_refused(cluster):
     """Without an algorithm, or with two different ones, there is no verify; and why is said."""

@@ -486,6 +486,7 @@ static int chunk_inspect(struct pipe *p, struct chunk *c)
 			say(1, "    mutated:");
 		if (verbose)
 			packet_say(p, &head, c->data + at + size, end);
+		p->from->life->node->cancels += head.number == DRBD_P_RS_CANCEL;
 		p->app_data = head.number == DRBD_P_DATA;
 		at += size + head.len;
 	}

@@ -306,6 +306,8 @@ static void do_expect(struct step *s)
 		why = UNREST("not as expected: UUIDs that mislead DRBD 9.3", "n%d", s->node->id);
 	if (flag(s, "ordered") && s->node->early_flushes)
 		why = UNREST("not as expected: a flush round was requested too early", "n%d", s->node->id);
+	if (flag(s, "answered") && s->node->cancels)
+		why = UNREST("not as expected: a request was cancelled", "n%d", s->node->id);
 	if (why)
 		unrest_failure(why, s->text);
 }
@@ -1057,13 +1059,14 @@ static const struct verb verbs[] = {
 	  "create, connect, and skip the initial sync, or only begin it; invalidate: as with 8.4", do_start },
 	{ "wait", "#", "ms", do_wait },
 	{ "settle", "", "wait until all is in sync, or nothing happens for 5 s", do_settle },
-	{ "expect", "n# [primary] [quorum] [secondary] [connected] [alone] [refused] [idle] [busy] [failed] [served] [good] [synced] [uptodate] [stale] [full] [mirrored] [diskless] [partial] [once] [marked] [unmarked] [alg] [steady] [compatible] [ordered] [prompt] [serial] [unbroken]",
+	{ "expect", "n# [primary] [quorum] [secondary] [connected] [alone] [refused] [idle] [busy] [failed] [served] [good] [synced] [uptodate] [stale] [full] [mirrored] [diskless] [partial] [once] [marked] [unmarked] [alg] [steady] [compatible] [ordered] [answered] [prompt] [serial] [unbroken]",
 	  "fail unless it is so after ms; refused: StandAlone towards a peer; idle: no request or peek is pending; busy: a request is; failed: one has; served: none has; good: never outdated or resynced; "
 	  "synced: no disk is Inconsistent; uptodate: all are UpToDate; stale: volume 0 is not; diskless: volume 0 is; full: not partial; "
 	  "mirrored: takes volume 0 of all peers for UpToDate; partial: has received less than the size of volume 0; once: at most a quarter more than that; "
 	  "marked: has bits in volume 0; unmarked: has none; alg: verify-alg is unchanged; steady: no P_STATE has contradicted the role of its last COMMIT; "
 	  "compatible: has sent no UUIDs that only this driver would understand; "
 	  "ordered: no flush round has overtaken its P_ENABLE_REPLICATION; prompt: no request has taken more than 300 ms; "
+	  "answered: has cancelled no resync or verify request; "
 	  "serial: neither fence-peer nor before-resync-target has overtaken its opposite; "
 	  "unbroken: no node has lost an established connection, except by an orderly disconnect", do_expect },
 	{ "memory", "#", "fail if all nodes together have allocated more than so many KiB since the first such step", do_memory },

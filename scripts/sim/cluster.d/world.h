@@ -117,6 +117,7 @@ struct node {
 	unsigned int stale_roles;	/* see packet_check_role() */
 	unsigned int misleading;	/* see packet_check_uuids() */
 	unsigned int early_flushes;	/* see packet_check_flush() */
+	unsigned int cancels;		/* P_RS_CANCEL packets sent */
 };
 
 /* One boot of a node. After a crash it lingers, cut off from everything, until it is torn down. */
