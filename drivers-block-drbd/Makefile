@@ -62,6 +62,7 @@ drbd-y += io/transfer_log.o
 
 drbd-y += resync/exchange_rules.o
 drbd-y += resync/finish.o
+drbd-y += resync/in_sync.o
 drbd-y += resync/rate_rules.o
 drbd-y += resync/resync.o
 drbd-y += resync/resync_84.o

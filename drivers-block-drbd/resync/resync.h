@@ -102,6 +102,7 @@ bool drbd_resync_admitted(struct drbd_device *dev);
 bool drbd_any_peer_in(struct drbd_device *dev, enum drbd_repl repl);
 bool drbd_verify_finish(struct drbd_peer_device *pd);
 void drbd_resync_finish_target(struct drbd_peer_device *pd);
+bool drbd_source_has_last_writes(struct drbd_peer_device *pd);
 bool drbd_source_is_older(struct drbd_peer_device *pd);
 int drbd_resync_finish_source(struct drbd_peer_device *pd);
 bool drbd_resync_peer_reports_end(struct drbd_peer_device *pd, u8 before,
@@ -118,6 +119,8 @@ void drbd_flush_send_round(struct drbd_device *dev);
 int drbd_got_flush_packet(struct drbd_connection *conn,
 			  struct drbd_peer_device *pd, struct drbd_packet *p);
 void drbd_flush_down(struct drbd_connection *conn);
+
+/* in_sync.c */
 void drbd_resync_forward_out_of_sync(struct drbd_peer_device *pd, u64 sector,
 				     u32 bytes);
 void drbd_in_sync_work(struct work_struct *work);
