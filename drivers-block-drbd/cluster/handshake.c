@@ -524,7 +524,7 @@ drbd_slot_for_revert(struct drbd_peer_device *pd)
 	const struct drbd_uuid_slot *slot = &dev->uuids.slots[pd->conn->node_id];
 	bool async = pd->conn->conf.wire_protocol == DRBD_PROTOCOL_A;
 
-	/* Nobody has taken over. With protocol A, we may have newer writes. */
+	/* The peer has not advanced. With protocol A, it may lack writes. */
 	if (drbd_uuid_equal(pd->uuids.current_uuid, slot->confirmed))
 		return async ? NULL : slot;
 	/* Follow a successor only if our disk can too; see revert_allowed(). */

@@ -96,6 +96,7 @@ static bool swap_node_ids(struct drbd_resource *res)
 	s->node_id = res->node_id;
 	s->old.members = drbd_node_mask(res->node_id);
 	s->new.members = s->old.members;
+	s->reached = 0;
 	xa_for_each(&res->devices, i, dev)
 		swap_device_nodes(dev);
 	return true;

@@ -323,9 +323,9 @@ bool drbd_state_peer_is_primary(const struct drbd_state_vector *s)
 
 /*
  * If disk @d follows a Primary with protocol A or B, it may lag. Returns the
- * mask of the peers that may then get ahead of it within its generation: those
- * that the Primary can reach, and those that are due for a resync to it. For any
- * other, the Primary starts a new generation before it writes.
+ * mask of the peers that may then get ahead of it within its generation: the
+ * Primary, those that it can reach, and those that are due for a resync to @d.
+ * For any other, the Primary starts a new generation before it writes.
  */
 u64 drbd_state_may_overtake(const struct drbd_state_vector *s, unsigned int d)
 {
@@ -339,7 +339,7 @@ u64 drbd_state_may_overtake(const struct drbd_state_vector *s, unsigned int d)
 		const struct drbd_state_conn *conn = &s->conn[c];
 		u64 node = drbd_node_mask(conn->node_id);
 
-		/* One of another generation may be a Primary that we replaced. */
+		/* A Primary with another UUID may be our own predecessor. */
 		if (conn->new.peer_role == DRBD_ROLE_PRIMARY && conn->async &&
 		    drbd_uuid_equal(pd->current_uuid, s->dev[d].current_uuid))
 			lags = true;

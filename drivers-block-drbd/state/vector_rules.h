@@ -306,7 +306,7 @@ struct drbd_state_vector {
 	bool unwritten;		/* no write since the promotion */
 	/* outdated for a Primary that is still not a neighbor */
 	bool weak;
-	/* members by the last COMMIT, even if that has changed no state here */
+	/* members in the last P_TWOPC_COMMIT, even if it changed no state */
 	u64 reached;
 };
 
