@@ -304,10 +304,10 @@ static void drbd_peer_state_applied(struct drbd_peer_device *pd,
 
 	if (rep->stale)
 		drbd_send_current_state(pd);
+	/* Even a repeated report can raise pdsk, and change the exposed UUID. */
 	if (disk < DRBD_D_UP_TO_DATE)
 		drbd_abort_weak_resyncs(pd->dev, 0);
-	else if (rep->own < DRBD_D_NEGOTIATING && rep->last_disk < disk &&
-		 pd->uuids_valid)
+	else if (rep->own < DRBD_D_NEGOTIATING && pd->uuids_valid)
 		drbd_uuids_reevaluate_state(pd, false);
 	/* A disk that still negotiates may become UpToDate by itself. */
 	if (state->disk != DRBD_D_NEGOTIATING)
