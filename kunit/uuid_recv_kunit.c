@@ -244,7 +244,7 @@ static void recv_overtaken_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_uuid_received(&f->ids, &f->env, 1, &ctx), DRBD_RECV_FORK);
 }
 
-/* Node 1 passes on B from a lost Primary. We have A from node 2, which is lost too. */
+/* Node 1 passes on B from a lost Primary. We have A from node 2, which is Primary no more. */
 static void recv_passed_on_late_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, A);
@@ -253,6 +253,9 @@ static void recv_passed_on_late_test(struct kunit *test)
 	f->env.peer[1].role = DRBD_ROLE_SECONDARY;
 	f->ids.creator = 2;
 	f->view[1].current_uuid = B;
+	f->env.role = DRBD_ROLE_SECONDARY;
+	f->env.disk = DRBD_D_UP_TO_DATE;
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_rotation_crossed(&f->ids, &f->env, 1));
 	f->env.disk = DRBD_D_CONSISTENT;
 	KUNIT_EXPECT_TRUE(test, drbd_uuid_rotation_crossed(&f->ids, &f->env, 1));
 	f->env.disk = DRBD_D_OUTDATED;

@@ -204,7 +204,7 @@ static bool is_sync_target_of(const struct drbd_uuid_peer *peer)
 
 /*
  * Does the Secondary @from pass on the UUID of a lost Primary that the other
- * one's has overtaken? This disk may have lost that other Primary meanwhile.
+ * one's has overtaken? That other Primary may have been lost or demoted since.
  */
 static bool passed_on_too_late(const struct drbd_uuids *ids,
 			       const struct drbd_uuid_env *env, int from)
@@ -238,8 +238,10 @@ bool drbd_uuid_rotation_crossed(const struct drbd_uuids *ids,
 	if (env->disk < DRBD_D_OUTDATED ||
 	    drbd_peer_has_uuid(view, ids->current_uuid))
 		return false;
+	if (passed_on_too_late(ids, env, from))
+		return true;
 	if (env->disk != DRBD_D_UP_TO_DATE)
-		return passed_on_too_late(ids, env, from);
+		return false;
 	/* A UUID that a Secondary has merged from two yields to a later one. */
 	if (ids->creator == ids->self && env->role != DRBD_ROLE_PRIMARY)
 		return false;
@@ -249,10 +251,6 @@ bool drbd_uuid_rotation_crossed(const struct drbd_uuids *ids,
 		return true;
 	if (env->role == DRBD_ROLE_PRIMARY)
 		primaries |= drbd_node_mask(ids->self);
-	/* @from passes on that of a lost Primary, and will adopt ours. */
-	if (env->peer[from].role != DRBD_ROLE_PRIMARY &&
-	    primaries & drbd_node_mask(ids->creator))
-		return true;
 	return ids->creator < from && primaries & (drbd_node_mask(from) - 1);
 }
 
