@@ -738,6 +738,17 @@ static void diskless_lost_uuid_test(struct kunit *test)
 	f->view[2].history[1] = B;
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_uuid_is_lost(&f->ids, &f->env, 2));
 
+	/* No disk has C either. They must agree on whether they have B. */
+	f = setup_lost_uuid(test);
+	drbd_uuid_set_exposed(&f->ids, C, f->env.role);
+	f->ids.reported = GENMASK(2, 1);
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_uuid_is_lost(&f->ids, &f->env, 1));
+	f->view[2].current_uuid = B;
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_uuid_is_lost(&f->ids, &f->env, 1));
+	f->view[2].current_uuid = A;
+	f->ids.last_exposed[1] = 0;
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_uuid_is_lost(&f->ids, &f->env, 1));
+
 	/* Node 1 knows of a node 3, which matters unless that is diskless. */
 	f = setup_lost_uuid(test);
 	f->view[1].bitmap_mask |= BIT(3);

@@ -798,6 +798,7 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 	enum drbd_repl repl;
 	unsigned int todo;
 	bool unconfirmed;
+	int missed;
 
 	drbd_volume_uuid_env(dev, &env);
 	*flush = !(got->flags & DRBD_UUID_FLAG_STABLE) &&
@@ -806,9 +807,10 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 	if (connecting || pd->state.role == DRBD_ROLE_PRIMARY)
 		pd->lost_primaries = 0;
 	env.peer[node].uuids = &pd->uuids;
-	/* A disk that may have had the exposed UUID may have passed it on. */
-	if (!pd->uuids.bitmap_mask ||
-	    drbd_peer_has_uuid(&pd->uuids, dev->uuids.exposed))
+	/* A disk that may have had an exposed UUID may have passed it on. */
+	missed = drbd_diskless_uuids_missed(&dev->uuids, &pd->uuids);
+	if (!pd->uuids.bitmap_mask || !missed ||
+	    missed < drbd_diskless_uuids_missed(&dev->uuids, got))
 		dev->uuids.reported = 0;
 	dev->uuids.reported |= drbd_node_mask(node);
 	if (!pd->uuids_valid)

@@ -448,7 +448,7 @@ static void drbd_req_use_generation(struct drbd_req *req)
 	/* Do not hide the loss of our own writes by giving up their UUID. */
 	if (drbd_uuid_equal(exposed->created, req->dev->uuids.exposed) &&
 	    drbd_epoch_reached(req->epoch, exposed->epoch))
-		req->dev->uuids.last_exposed = 0;
+		req->dev->uuids.last_exposed[0] = 0;
 	if (exposed->unconfirmed && acked)
 		drbd_exposed_use_earlier(exposed, req->uuid);
 	/* Protocol A does not wait for the confirmation, and cannot resend. */

@@ -21,6 +21,7 @@
  */
 
 #include <linux/bitops.h>
+#include <linux/limits.h>
 #include <linux/minmax.h>
 #include <linux/string.h>
 
@@ -535,8 +536,23 @@ bool drbd_diskless_adopt(struct drbd_uuids *ids,
 	}
 	drbd_uuid_set_exposed(ids, view->current_uuid, role);
 	if (first)
-		ids->last_exposed = ancestor;
+		ids->last_exposed[0] = ancestor;
 	return unknown;
+}
+
+/* How many of the last exposed UUIDs does @view lack? INT_MAX if all of them */
+int drbd_diskless_uuids_missed(const struct drbd_uuids *ids,
+			       const struct drbd_peer_uuids *view)
+{
+	int i;
+
+	if (drbd_peer_has_uuid(view, ids->exposed))
+		return 0;
+	for (i = 0; i < DRBD_PREVIOUS_UUIDS && ids->last_exposed[i]; i++) {
+		if (drbd_peer_has_uuid(view, ids->last_exposed[i]))
+			return i + 1;
+	}
+	return INT_MAX;
 }
 
 /*
@@ -545,19 +561,22 @@ bool drbd_diskless_adopt(struct drbd_uuids *ids,
  * for good.
  *
  * May a Secondary expose the UUID of node @from instead? Only if all disks have
- * continued from the previous exposed UUID without this one, and @from has the
- * newest data. A node that only @from knows may have a disk too. @env must have
- * the last UUIDs of disconnected peers.
+ * continued from the same earlier exposed UUID without the later ones, and
+ * @from has the newest data. A node that only @from knows may have a disk too.
+ * @env must have the last UUIDs of disconnected peers.
  */
 bool drbd_diskless_uuid_is_lost(const struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, int from)
 {
 	const struct drbd_peer_uuids *view = env->peer[from].uuids;
+	int missed, n;
 	u64 listed;
-	int n;
 
-	if (env->role == DRBD_ROLE_PRIMARY || !ids->last_exposed || !view ||
+	if (env->role == DRBD_ROLE_PRIMARY || !view ||
 	    env->peer[from].no_bitmap || drbd_uuid_unset(view->current_uuid))
+		return false;
+	missed = drbd_diskless_uuids_missed(ids, view);
+	if (!missed || missed == INT_MAX)
 		return false;
 	listed = drbd_peer_listed_nodes(view) & ~drbd_node_mask(ids->self);
 	for (n = 0; n < DRBD_NODES; n++) {
@@ -570,8 +589,7 @@ bool drbd_diskless_uuid_is_lost(const struct drbd_uuids *ids,
 			return false;
 		/* A peer that connects while detached sends no bitmap UUIDs. */
 		if (!peer->uuids || !peer->uuids->bitmap_mask ||
-		    !drbd_peer_has_uuid(peer->uuids, ids->last_exposed) ||
-		    drbd_peer_has_uuid(peer->uuids, ids->exposed))
+		    drbd_diskless_uuids_missed(ids, peer->uuids) != missed)
 			return false;
 	}
 	return !drbd_diskless_newer_peers(ids, env, from);

@@ -212,7 +212,9 @@ void drbd_uuid_set_exposed(struct drbd_uuids *ids, u64 uuid,
 	if (drbd_uuid_equal(uuid, ids->exposed) ||
 	    drbd_uuid_equal(uuid, DRBD_UUID_JUST_CREATED))
 		return;
-	ids->last_exposed = ids->exposed;
+	memmove(ids->last_exposed + 1, ids->last_exposed,
+		sizeof(ids->last_exposed) - sizeof(uuid));
+	ids->last_exposed[0] = ids->exposed;
 	ids->reported = 0;
 	ids->exposed = uuid_with_primary_bit(uuid, role);
 }

@@ -224,6 +224,8 @@ bool drbd_diskless_must_revert_uuid(const struct drbd_uuids *ids,
 bool drbd_diskless_adopt(struct drbd_uuids *ids,
 			 const struct drbd_peer_uuids *view,
 			 enum drbd_node_role role);
+int drbd_diskless_uuids_missed(const struct drbd_uuids *ids,
+			       const struct drbd_peer_uuids *view);
 bool drbd_diskless_uuid_is_lost(const struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, int from);
 bool drbd_diskless_may_resume(const struct drbd_uuids *ids,

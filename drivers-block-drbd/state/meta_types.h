@@ -256,8 +256,11 @@ struct drbd_uuids {
 	u64 current_uuid;	/* identifies the data on the local disk */
 	/* identifies the data last exposed to applications; not persistent */
 	u64 exposed;
-	/* the previous @exposed, or 0 if we rotated it diskless and wrote */
-	u64 last_exposed;
+	/*
+	 * earlier values of @exposed, newest first, up to a 0; emptied when a
+	 * write completes in a generation that we have started without a disk
+	 */
+	u64 last_exposed[DRBD_PREVIOUS_UUIDS];
 	/* the last UUID from a connected Primary; @exposed may lag behind it */
 	u64 announced;
 	/*
