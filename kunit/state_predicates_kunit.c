@@ -153,6 +153,8 @@ static void peer_masks_test(struct kunit *test)
 	struct rows_world *w = rows_world(test, 2, 1, "p1.pdsk=Consistent");
 
 	KUNIT_EXPECT_EQ(test, drbd_state_stale_peers(&w->s, 0), ~BIT_ULL(1));
+	KUNIT_EXPECT_EQ(test, drbd_state_compared_peers(&w->s, 0), BIT_ULL(1) | BIT_ULL(2));
+	w = rows_world(test, 2, 1, "p1.pdsk=Inconsistent");
 	KUNIT_EXPECT_EQ(test, drbd_state_compared_peers(&w->s, 0), BIT_ULL(1));
 	KUNIT_EXPECT_EQ(test,
 			drbd_state_compared_peers(&rows_world(test, 2, 1, "c1.peer=Pri")->s, 0), 0);

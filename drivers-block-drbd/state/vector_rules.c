@@ -1031,15 +1031,26 @@ bool drbd_state_conn_closing(const struct drbd_state_vector *s, int node)
  * Mask of the peers whose UUIDs were compared after the last Primary went away,
  * according to the committed state. The P_PEER_ACK of a write that was held
  * until the demotion arrives after that comparison; if it omits one of these
- * peers, the comparison must be repeated.
+ * peers, the comparison must be repeated. That comparison may have made an
+ * Outdated or Consistent disk UpToDate, and its P_STATE may be on its way.
  */
 u64 drbd_state_compared_peers(const struct drbd_state_vector *s, unsigned int d)
 {
+	u64 nodes = ~drbd_state_stale_peers(s, d);
+	unsigned int c;
+
 	if (s->old.role == DRBD_ROLE_PRIMARY ||
 	    s->dev[d].old.disk != DRBD_D_UP_TO_DATE ||
 	    !drbd_state_device_stable(s, d, DRBD_OLD))
 		return 0;
-	return ~drbd_state_stale_peers(s, d);
+	for (c = 0; c < s->nconn; c++) {
+		const struct drbd_pd_vals *pd = &drbd_state_pd(s, d, c)->old;
+
+		if (pd->repl == DRBD_R_ESTABLISHED &&
+		    (pd->disk == DRBD_D_OUTDATED || pd->disk == DRBD_D_CONSISTENT))
+			nodes |= drbd_node_mask(s->conn[c].node_id);
+	}
+	return nodes;
 }
 
 /* The disk state according to the metadata, when no peer determines it */
