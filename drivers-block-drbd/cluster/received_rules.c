@@ -202,6 +202,17 @@ static bool is_sync_target_of(const struct drbd_uuid_peer *peer)
 				    peer->repl == DRBD_R_BEHIND);
 }
 
+static bool is_sync_target(const struct drbd_uuid_env *env)
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (is_sync_target_of(&env->peer[n]))
+			return true;
+	}
+	return false;
+}
+
 /*
  * Does the Secondary @from pass on the UUID of a lost Primary that the other
  * one's has overtaken? That other Primary may have been lost or demoted since.
@@ -210,13 +221,8 @@ static bool passed_on_too_late(const struct drbd_uuids *ids,
 			       const struct drbd_uuid_env *env, int from)
 {
 	const struct drbd_uuid_peer *peer = &env->peer[from];
-	int n;
 
-	for (n = 0; n < DRBD_NODES; n++) {
-		if (is_sync_target_of(&env->peer[n]))
-			return false;
-	}
-	return peer->role != DRBD_ROLE_PRIMARY &&
+	return !is_sync_target(env) && peer->role != DRBD_ROLE_PRIMARY &&
 	       !(peer->uuids->node_mask & drbd_node_mask(ids->self));
 }
 
@@ -409,16 +415,28 @@ bool drbd_uuid_merged_by(const struct drbd_uuids *ids,
 	return drbd_uuid_known(ids, view->current_uuid - own);
 }
 
+/* Has our disk just dropped out, and not been left behind by @peer yet? */
+static bool was_mirror_of(const struct drbd_uuids *ids,
+			  const struct drbd_uuid_env *env,
+			  const struct drbd_uuid_peer *peer)
+{
+	return (env->disk == DRBD_D_OUTDATED || env->disk == DRBD_D_CONSISTENT) &&
+	       !is_sync_target(env) && peer->repl == DRBD_R_ESTABLISHED &&
+	       peer->disk == DRBD_D_UP_TO_DATE && peer->uuids &&
+	       !peer->uuids->bitmap[ids->self];
+}
+
 /*
  * With more than two rotations at once, two disks that got the same writes can
- * each have the other's current UUID in their history. Is that so with @from?
+ * each have the other's current UUID in their history. So they can with two, if
+ * ours has lost a Primary in between. Is that so with @from?
  */
 bool drbd_uuid_generations_tied(const struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, int from)
 {
 	const struct drbd_uuid_peer *peer = &env->peer[from];
 
-	return mirror_view(env, from) &&
+	return (mirror_view(env, from) || was_mirror_of(ids, env, peer)) &&
 	       drbd_peer_is_past(peer, ids->current_uuid) &&
 	       !drbd_uuid_equal(ids->slots[from].uuid,
 				peer->uuids->current_uuid) &&

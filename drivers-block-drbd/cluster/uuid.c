@@ -1181,7 +1181,10 @@ static void drbd_volume_skip_initial_sync(struct drbd_peer_device *pd)
 	drbd_send_uuids_to_nodes(dev, ~drbd_node_mask(pd->conn->node_id));
 }
 
-/* The greater of two tied UUIDs wins. Returns the mask of the peers to tell. */
+/*
+ * Of two tied UUIDs, that of an UpToDate disk wins, or else the greater one.
+ * Returns the mask of the peers to tell.
+ */
 static noinline_for_stack u64 drbd_break_uuid_tie(struct drbd_peer_device *pd)
 {
 	struct drbd_device *dev = pd->dev;
@@ -1193,7 +1196,7 @@ static noinline_for_stack u64 drbd_break_uuid_tie(struct drbd_peer_device *pd)
 	own = dev->uuids.current_uuid;
 	if (!drbd_uuid_generations_tied(&dev->uuids, &env, pd->conn->node_id))
 		return 0;
-	if (own > pd->uuids.current_uuid)
+	if (env.disk == DRBD_D_UP_TO_DATE && own > pd->uuids.current_uuid)
 		return drbd_node_mask(pd->conn->node_id);
 	drbd_uuid_set_current(&dev->uuids, pd->uuids.current_uuid, env.role);
 	drbd_uuid_push_history(&dev->uuids, own);
