@@ -274,6 +274,27 @@ static void recv_passed_on_late_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_uuid_rotation_crossed(&f->ids, &f->env, 1));
 }
 
+/* Node 1 passes on B from a lost Primary. Our sync source, node 2, has A. */
+static void recv_passed_on_to_target_test(struct kunit *test)
+{
+	struct fixture *f = setup(test, 0, U);
+	struct drbd_uuid_recv_ctx ctx = {};
+
+	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
+	add_peer(f, 2, DRBD_D_UP_TO_DATE, DRBD_R_SYNC_TARGET);
+	f->env.disk = DRBD_D_INCONSISTENT;
+	f->env.peer[1].role = DRBD_ROLE_SECONDARY;
+	f->view[1].flags = DRBD_UUID_FLAG_NEW_DATAGEN;
+	f->view[1].current_uuid = B;
+	f->view[2].current_uuid = A;
+	KUNIT_EXPECT_EQ(test, drbd_uuid_received(&f->ids, &f->env, 1, &ctx), DRBD_RECV_DETECT);
+
+	/* B is the successor of A. */
+	f->view[1].history[0] = A;
+	KUNIT_EXPECT_EQ(test, drbd_uuid_received(&f->ids, &f->env, 1, &ctx),
+			DRBD_RECV_DETECT | DRBD_RECV_NEW_CURRENT);
+}
+
 /* Node 1 has got to A by way of B, which we have skipped. */
 static void recv_learn_ancestors_test(struct kunit *test)
 {
@@ -1071,6 +1092,7 @@ static struct kunit_case recv_cases[] = {
 	KUNIT_CASE(recv_fork_test),
 	KUNIT_CASE(recv_overtaken_test),
 	KUNIT_CASE(recv_passed_on_late_test),
+	KUNIT_CASE(recv_passed_on_to_target_test),
 	KUNIT_CASE(recv_learn_ancestors_test),
 	KUNIT_CASE(recv_merged_test),
 	KUNIT_CASE_PARAM(recv_received_test, received_gen_params),

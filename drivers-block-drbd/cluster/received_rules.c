@@ -169,8 +169,41 @@ bool drbd_uuid_store(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 	       (mark_existing_nodes(ids, env->removed, got) || confirms);
 }
 
+/*
+ * A target only gets a generation's data at the end of the resync. This applies
+ * from the moment that the resync is agreed: if the connection were lost, a
+ * disk that had adopted the UUID would pass for having the data.
+ */
+static bool is_sync_target_of(const struct drbd_uuid_peer *peer)
+{
+	return peer->configured && (drbd_repl_is_target(peer->repl) ||
+				    peer->repl == DRBD_R_WF_BITMAP_T ||
+				    peer->repl == DRBD_R_STARTING_SYNC_T ||
+				    peer->repl == DRBD_R_BEHIND);
+}
+
+/*
+ * Has a sync source of ours a UUID that the peer with @view lacks? Then it will
+ * decline one that this peer passes on, and our resync must not end with that.
+ */
+static bool source_is_ahead_of(const struct drbd_uuid_env *env,
+			       const struct drbd_peer_uuids *view)
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *source = &env->peer[n];
+
+		if (is_sync_target_of(source) && source->uuids &&
+		    !drbd_peer_has_uuid(view, source->uuids->current_uuid))
+			return true;
+	}
+	return false;
+}
+
 /* Never adopt an unset UUID; it would turn good data into none. */
 static unsigned int uuids_received_with_disk(const struct drbd_uuids *ids,
+					     const struct drbd_uuid_env *env,
 					     const struct drbd_uuid_peer *peer)
 {
 	unsigned int todo = DRBD_RECV_DETECT;
@@ -184,22 +217,10 @@ static unsigned int uuids_received_with_disk(const struct drbd_uuids *ids,
 	/* A Secondary may pass on a UUID that we have already left. */
 	if (peer->uuids->flags & DRBD_UUID_FLAG_NEW_DATAGEN &&
 	    (peer->role == DRBD_ROLE_PRIMARY ||
-	     drbd_uuid_is_behind(ids, peer->uuids->current_uuid)))
+	     (drbd_uuid_is_behind(ids, peer->uuids->current_uuid) &&
+	      !source_is_ahead_of(env, peer->uuids))))
 		todo |= DRBD_RECV_NEW_CURRENT;
 	return todo;
-}
-
-/*
- * A target only gets a generation's data at the end of the resync. This applies
- * from the moment that the resync is agreed: if the connection were lost, a
- * disk that had adopted the UUID would pass for having the data.
- */
-static bool is_sync_target_of(const struct drbd_uuid_peer *peer)
-{
-	return peer->configured && (drbd_repl_is_target(peer->repl) ||
-				    peer->repl == DRBD_R_WF_BITMAP_T ||
-				    peer->repl == DRBD_R_STARTING_SYNC_T ||
-				    peer->repl == DRBD_R_BEHIND);
 }
 
 static bool is_sync_target(const struct drbd_uuid_env *env)
@@ -631,7 +652,7 @@ unsigned int drbd_uuid_received(const struct drbd_uuids *ids,
 	if (ctx->had_two_primaries && left_behind_by_primary(ids, env, peer))
 		todo |= DRBD_RECV_OUTDATE;
 	if (env_has_disk(env))
-		todo |= uuids_received_with_disk(ids, peer);
+		todo |= uuids_received_with_disk(ids, env, peer);
 	else
 		todo |= uuids_received_diskless(ids, env, peer, ctx);
 	if (drbd_uuid_peer_is_current(ids, env->disk, peer, ctx->reported))
