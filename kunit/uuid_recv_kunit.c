@@ -910,6 +910,24 @@ static void recv_current_fork_test(struct kunit *test)
 			DRBD_RECV_NEW_CURRENT);
 }
 
+/* The Primary 1 has shown C before its disk failed. We have got A meanwhile. */
+static void recv_current_failed_disk_test(struct kunit *test)
+{
+	struct fixture *f = setup(test, 0, A);
+	u64 weak = BIT(1);
+
+	f->env.disk = DRBD_D_UP_TO_DATE;
+	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
+	f->env.peer[1].role = DRBD_ROLE_PRIMARY;
+	f->view[1].current_uuid = C;
+	KUNIT_EXPECT_EQ(test, drbd_uuid_received_current(&f->ids, &f->env, 1, C, &weak),
+			DRBD_RECV_CROSSED);
+
+	/* C has left us behind. */
+	f->view[1].bitmap[0] = U;
+	KUNIT_EXPECT_EQ(test, drbd_uuid_received_current(&f->ids, &f->env, 1, C, &weak), 0);
+}
+
 static bool no_disk_adopts(struct fixture *f, u64 uuid, u64 weak, bool was_up_to_date)
 {
 	return drbd_uuid_no_disk_adopts(&f->ids, &f->env, 1, uuid, weak, was_up_to_date);
@@ -1110,6 +1128,7 @@ static struct kunit_case recv_cases[] = {
 	KUNIT_CASE_PARAM(recv_current_test, current_gen_params),
 	KUNIT_CASE(recv_current_crossed_test),
 	KUNIT_CASE(recv_current_fork_test),
+	KUNIT_CASE(recv_current_failed_disk_test),
 	KUNIT_CASE(recv_no_disk_adopts_test),
 	KUNIT_CASE(recv_behind_test),
 	KUNIT_CASE(recv_weak_here_test),

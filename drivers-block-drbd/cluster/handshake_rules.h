@@ -131,6 +131,7 @@ void drbd_uuid_rewind_to_sent(struct drbd_got_stable_queue *qs,
 #define DRBD_RECV_OUTDATE	BIT(15)	/* drbd_uuid_outdated_by() */
 #define DRBD_RECV_OUTDATE_CONNECT BIT(16) /* drbd_uuid_outdated_at_connect() */
 #define DRBD_RECV_DECLINE	BIT(18)	/* reply with our UUIDs */
+#define DRBD_RECV_CROSSED	BIT(19)	/* only add it to the history */
 
 struct drbd_uuid_recv_ctx {
 	bool due;			/* a UUID rotation is pending */

@@ -889,6 +889,14 @@ static bool new_current_forks(const struct drbd_uuids *ids,
 	return false;
 }
 
+/* Has the disk of @peer just failed, without having left ours behind? */
+static bool peer_failed_in_sync(const struct drbd_uuids *ids,
+				const struct drbd_uuid_peer *peer, bool is_weak)
+{
+	return is_weak && peer->disk == DRBD_D_UP_TO_DATE &&
+	       !peer->uuids->bitmap[ids->self];
+}
+
 /*
  * If a peer with a disk had @uuid before or is not weak, it only has it
  * from the Primary that it has lost. We lack those writes, so we keep
@@ -906,9 +914,9 @@ static bool peer_adopted_uuid(const struct drbd_uuids *ids,
 	/*
 	 * Its disk has failed while it stored @uuid, which an earlier packet
 	 * has already shown. It has not left us behind, so we lack nothing.
+	 * If it lacks our UUID, the two have crossed: DRBD_RECV_CROSSED.
 	 */
-	if (is_weak && peer->disk == DRBD_D_UP_TO_DATE &&
-	    !peer->uuids->bitmap[ids->self] &&
+	if (peer_failed_in_sync(ids, peer, is_weak) &&
 	    drbd_peer_has_uuid(peer->uuids, ids->current_uuid))
 		return false;
 	return drbd_uuid_equal(last, uuid) || !is_weak;
@@ -946,8 +954,8 @@ unsigned int drbd_uuid_received_current(struct drbd_uuids *ids,
 	struct drbd_uuid_peer *peer = &env->peer[from];
 	u64 last = peer->uuids->current_uuid;
 	bool unknown = drbd_uuid_is_behind(ids, uuid);
-	bool adopted = peer_adopted_uuid(ids, peer, uuid,
-					 *weak & drbd_node_mask(from));
+	bool is_weak = *weak & drbd_node_mask(from);
+	bool adopted = peer_adopted_uuid(ids, peer, uuid, is_weak);
 	unsigned int todo = 0;
 
 	*weak |= drbd_node_mask(from);
@@ -967,10 +975,14 @@ unsigned int drbd_uuid_received_current(struct drbd_uuids *ids,
 		return todo;
 	if (drbd_uuid_connected(peer) && env->disk == DRBD_D_UP_TO_DATE) {
 		/* A Primary may also send an older UUID, that of its disk. */
-		if (unknown && peer->role == DRBD_ROLE_PRIMARY)
-			todo |= adopted ? 0 : DRBD_RECV_NEW_CURRENT;
-		else if (unknown && !drbd_uuid_is_behind(ids, last))
+		if (unknown && peer->role == DRBD_ROLE_PRIMARY) {
+			if (!adopted)
+				todo |= DRBD_RECV_NEW_CURRENT;
+			else if (peer_failed_in_sync(ids, peer, is_weak))
+				todo |= DRBD_RECV_CROSSED;
+		} else if (unknown && !drbd_uuid_is_behind(ids, last)) {
 			todo |= DRBD_RECV_OUTDATE;
+		}
 	}
 	if (todo & DRBD_RECV_NEW_CURRENT &&
 	    new_current_forks(ids, env, from, last, *weak))

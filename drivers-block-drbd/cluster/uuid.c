@@ -661,6 +661,8 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 	pd->hs_outdate |= !!(todo & DRBD_RECV_OUTDATE_CONNECT);
 	if (todo & DRBD_RECV_OUTDATE)
 		dev->seen_by_peer = uuid;
+	if (todo & DRBD_RECV_CROSSED)
+		drbd_decline_crossed_uuid(dev, uuid);
 	if (todo & DRBD_RECV_EXPOSE &&
 	    !drbd_uuid_equal(uuid, dev->uuids.exposed)) {
 		dev->exposed.followed = uuid;
