@@ -39,6 +39,8 @@ struct md_state {
 	enum drbd_disk disk;
 	enum drbd_node_role role;
 	bool peer_primary;
+	bool peer_was_primary;
+	bool async;
 	bool peer_up_to_date;
 	bool peer_request;
 	bool graceful_detach;
@@ -54,6 +56,8 @@ static u32 device_flags(u32 flags, const struct md_state *state)
 {
 	struct drbd_state_conn conn = {
 		.new = { DRBD_C_CONNECTED, state->peer_primary ? PRI : SEC },
+		.old.peer_role = state->peer_was_primary ? PRI : SEC,
+		.async = state->async,
 	};
 	struct drbd_state_pd pd = {
 		.new.disk = state->peer_up_to_date ? DRBD_D_UP_TO_DATE : DRBD_D_DISKLESS,
@@ -177,7 +181,12 @@ static void flags_resync_origin_test(struct kunit *test)
 	expect_flag(test, &state, origin, KEEP);
 	state.peer_primary = true;
 	expect_flag(test, &state, origin, CLEAR);
+	state.async = true;
+	expect_flag(test, &state, DRBD_MDF_REMOTE_COPY, SET);
 	state.peer_primary = false;
+	state.peer_was_primary = true;
+	expect_flag(test, &state, DRBD_MDF_REMOTE_COPY, CLEAR);
+	state.peer_was_primary = false;
 	state.role = PRI;
 	expect_flag(test, &state, origin, CLEAR);
 }

@@ -299,6 +299,13 @@ bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 	if (!drbd_strategy_is_source(pd->hs.d.strategy) &&
 	    env.disk == DRBD_D_UP_TO_DATE && drbd_peer_may_pass_on_lag(pd))
 		drbd_oos_update_peer(dev, node, 0, SECTOR_SIZE, true);
+	/* Bits alone must not make a disk that may lag our source. */
+	if (pd->hs.d.reconcile && pd->hs.d.strategy == DRBD_TARGET_USE_BITMAP &&
+	    pd->uuids.flags & ~flags & DRBD_UUID_FLAG_MAY_LAG &&
+	    pd->uuids.flags & DRBD_UUID_FLAG_STABLE) {
+		drbd_oos_update_peer(dev, node, 0, SECTOR_SIZE, true);
+		dev->synced |= drbd_node_mask(node);
+	}
 	/* Keep our data if the winner of a split brain has lost its own. */
 	if (!drbd_peer_has_uuid(&pd->uuids, dev->winner_uuid))
 		dev->discarded_for &= ~drbd_node_mask(node);

@@ -36,6 +36,8 @@
 #define DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM	BIT_ULL(10)
 #define DRBD_UUID_FLAG_SYNC_TARGET		BIT_ULL(11)
 #define DRBD_UUID_FLAG_HAS_UNALLOC		BIT_ULL(12)
+/* The sender may lack flushed writes of its generation. Not in DRBD 9.3. */
+#define DRBD_UUID_FLAG_MAY_LAG			BIT_ULL(48)
 /* With HAS_UNALLOC: the node id of the unallocated slot */
 #define DRBD_UUID_UNALLOC_NODE			GENMASK_ULL(63, 56)
 /* The flags that 8.4 knows */

@@ -554,15 +554,30 @@ bool drbd_mirror_outranks(struct drbd_peer_device *pd)
 	       drbd_oos_from_writes(dev, pd->conn->node_id);
 }
 
+/* A protocol C peer cannot tell that our data came with protocol A or B. */
+static bool drbd_reports_lag(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	u32 md = st->s.dev[drbd_states_dev(st, pd->dev->volume)].md_flags;
+
+	return md & DRBD_MDF_REMOTE_COPY && !(md & DRBD_MDF_SYNC_MIRROR) &&
+	       pd->conn->conf.wire_protocol == DRBD_PROTOCOL_C &&
+	       pd->conn->link.version >= 124;
+}
+
 /*
- * May this peer have flushed writes that a resync has undone on our disk? We
- * then make no claim in a handshake, and are its target after a recheck.
+ * May this peer have flushed writes that our disk never got, or that a resync
+ * has undone? We then make no claim in a handshake, and are its target after a
+ * recheck. While we follow a Primary, we may have later writes instead.
  */
 bool drbd_yields_to_mirror(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
 	int d = drbd_states_dev(st, pd->dev->volume);
 
+	if (drbd_reports_lag(pd) && drbd_device_is_stable(pd->dev) &&
+	    !(pd->uuids.flags & DRBD_UUID_FLAG_MAY_LAG))
+		return true;
 	return st->s.dev[d].md_flags & DRBD_MDF_OVERWRITTEN &&
 	       pd->conn->conf.wire_protocol == DRBD_PROTOCOL_C;
 }
@@ -699,6 +714,8 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 	if (drbd_yields_to_mirror(pd))
 		flags &= ~(DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM |
 			   DRBD_UUID_FLAG_RECONNECT);
+	if (drbd_reports_lag(pd))
+		flags |= DRBD_UUID_FLAG_MAY_LAG;
 	return flags;
 }
 

@@ -342,7 +342,7 @@ static void drbd_resync_adopt_uuids(struct drbd_peer_device *pd,
 /* May this source have writes that others of its generation lack? */
 bool drbd_source_has_last_writes(struct drbd_peer_device *pd)
 {
-	return pd->resync.crashed_source ||
+	return pd->resync.crashed_source || drbd_yields_to_mirror(pd) ||
 	       (pd->state.role == DRBD_ROLE_PRIMARY && !pd->state.quorum);
 }
 
@@ -421,17 +421,30 @@ static void drbd_resync_end_paused(struct drbd_device *dev, int d, u32 flags)
 }
 
 /*
- * We have got the last writes of a crashed Primary. A remote disk only stands in
- * for the mirror from now on: until here, it could have finished from a
- * neighbor that lags.
+ * Record where the finished resync has got its data from; @last_writes: it
+ * includes those of a crashed Primary. A remote disk only stands in for the
+ * mirror from now on: until here, it could have finished from a neighbor that
+ * lags.
  */
-static void drbd_resync_inherit(struct drbd_peer_device *pd)
+static void drbd_resync_inherit(struct drbd_peer_device *pd, bool last_writes)
 {
-	pd->dev->crash_owed = ~drbd_node_mask(pd->conn->node_id);
-	if (pd->conn->conf.wire_protocol == DRBD_PROTOCOL_C)
-		return;
-	drbd_req_state(pd->dev)->md_flags |= DRBD_MDF_SYNC_MIRROR |
-					     DRBD_MDF_REMOTE_COPY;
+	bool async = pd->conn->conf.wire_protocol != DRBD_PROTOCOL_C;
+	bool lags = pd->uuids.flags & DRBD_UUID_FLAG_MAY_LAG;
+	struct drbd_state_dev *sd = drbd_req_state(pd->dev);
+
+	if (last_writes && !lags) {
+		pd->dev->crash_owed = ~drbd_node_mask(pd->conn->node_id);
+		if (async)
+			sd->md_flags |= DRBD_MDF_SYNC_MIRROR;
+	} else if (lags || (!pd->resync.crashed_source &&
+			    sd->md_flags & DRBD_MDF_REMOTE_COPY)) {
+		pd->dev->crash_owed = 0;
+		sd->md_flags &= ~DRBD_MDF_SYNC_MIRROR;
+	}
+	if (async || lags)
+		sd->md_flags |= DRBD_MDF_REMOTE_COPY;
+	else
+		sd->md_flags &= ~DRBD_MDF_REMOTE_COPY;
 }
 
 /* Reassess the peers' disk states against our new data generation. */
@@ -520,13 +533,8 @@ drbd_resync_finish_state_change(struct drbd_peer_device *pd, u64 outdated,
 	/* The P_STATE that reports the end is not otherwise processed. */
 	sp->new.resync_susp_peer = pd->state.aftr_isp || pd->state.user_isp;
 	st->s.dev[d].new.disk = result.disk;
-	if (result.flags & DRBD_FINISH_INHERIT) {
-		drbd_resync_inherit(pd);
-	} else if (input->target && !input->source_crashed &&
-		   st->s.dev[d].md_flags & DRBD_MDF_REMOTE_COPY) {
-		dev->crash_owed = 0;
-		st->s.dev[d].md_flags &= ~DRBD_MDF_SYNC_MIRROR;
-	}
+	if (input->target)
+		drbd_resync_inherit(pd, result.flags & DRBD_FINISH_INHERIT);
 	if (result.flags & DRBD_FINISH_CRASHED)
 		st->s.dev[d].new.crashed_primary = true;
 	if (input->target) {

@@ -119,6 +119,26 @@ static bool md_is_sync_mirror(const struct drbd_state_vector *s, unsigned int d)
 	return mirror && (lags || !s->nconn);
 }
 
+/* A peer that has seen the demotion of a Primary has got all of its writes. */
+static bool md_is_remote_copy(const struct drbd_state_vector *s, unsigned int d)
+{
+	bool remote = s->dev[d].md_flags & DRBD_MDF_REMOTE_COPY;
+	unsigned int c;
+
+	if (s->new.role == DRBD_ROLE_PRIMARY)
+		return false;
+	for (c = 0; c < s->nconn; c++) {
+		const struct drbd_state_conn *conn = &s->conn[c];
+
+		if (conn->new.peer_role == DRBD_ROLE_PRIMARY)
+			return conn->async;
+		if (conn->old.peer_role == DRBD_ROLE_PRIMARY &&
+		    conn->new.peer_role == DRBD_ROLE_SECONDARY)
+			remote = false;
+	}
+	return remote;
+}
+
 /*
  * The flags of device @d in the new state. They do not change without a disk or
  * while Negotiating. DRBD_MDF_AL_DISABLED is left as it is.
@@ -136,8 +156,10 @@ u32 drbd_md_device_flags(const struct drbd_state_vector *s, unsigned int d)
 		return flags;
 	flags = md_assign_flag(flags, DRBD_MDF_SYNC_MIRROR,
 			       md_is_sync_mirror(s, d));
+	flags = md_assign_flag(flags, DRBD_MDF_REMOTE_COPY,
+			       md_is_remote_copy(s, d));
 	if (s->new.role == DRBD_ROLE_PRIMARY || drbd_state_peer_is_primary(s))
-		flags &= ~(DRBD_MDF_REMOTE_COPY | DRBD_MDF_OVERWRITTEN);
+		flags &= ~DRBD_MDF_OVERWRITTEN;
 	flags = md_assign_flag(flags, DRBD_MDF_PRIMARY_LOST_QUORUM,
 			       dev->primary_lost_quorum);
 	return md_assign_flag(flags, DRBD_MDF_HAVE_QUORUM, dev->have_quorum);

@@ -30,8 +30,8 @@
 /* Has followed a Primary with protocol C; some peer has A or B. */
 #define DRBD_MDF_SYNC_MIRROR		BIT(24)
 /*
- * Since it last saw a Primary, the disk has been resynced from a crashed Primary
- * or a mirror with protocol A or B. So its protocol C peers may lag.
+ * The data has crossed a link with protocol A or B. It may lack flushed writes,
+ * unless DRBD_MDF_SYNC_MIRROR is set too.
  */
 #define DRBD_MDF_REMOTE_COPY		BIT(25)
 /*
