@@ -288,6 +288,34 @@ static void drbd_resync_drop_foreign_uuid(struct drbd_peer_device *pd)
 		pd->resync.start_uuid = ids->current_uuid;
 }
 
+/*
+ * The resync has replaced the last writes of a crashed Primary. With protocol A
+ * or B, DRBD_UUID_FLAG_CRASHED_PRIMARY would still make us the source, even for
+ * a disk that has completed writes which we lack.
+ */
+static void drbd_resync_forget_crash(struct drbd_device *dev)
+{
+	drbd_req_state(dev)->old.crashed_primary = false;
+	dev->crash_owed = 0;
+}
+
+/*
+ * DRBD_MDF_OVERWRITTEN dates from the start of a resync. It only stays if the
+ * last source may lag too, and if no other Primary has taken over since.
+ */
+static void drbd_resync_settle_overwrite(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_state_dev *sd = drbd_req_state(dev);
+
+	if (pd->conn->conf.wire_protocol == DRBD_PROTOCOL_C ||
+	    pd->resync.crashed_source ||
+	    !drbd_uuid_equal(dev->uuids.current_uuid, pd->uuids.current_uuid))
+		sd->md_flags &= ~DRBD_MDF_OVERWRITTEN;
+	if (sd->md_flags & DRBD_MDF_OVERWRITTEN)
+		drbd_resync_forget_crash(dev);
+}
+
 static void drbd_resync_adopt_uuids(struct drbd_peer_device *pd,
 				    const struct drbd_resync_result *result,
 				    struct drbd_resync_findings *found)

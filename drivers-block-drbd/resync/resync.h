@@ -78,8 +78,6 @@ bool drbd_resync_request_yield(struct drbd_peer_device *pd);
 int drbd_receive_bitmap(struct drbd_connection *conn,
 			struct drbd_peer_device *pd, struct drbd_packet *p);
 void drbd_resync_fill_bitmap(struct drbd_device *dev, int node);
-void drbd_resync_forget_crash(struct drbd_device *dev);
-void drbd_resync_settle_overwrite(struct drbd_peer_device *pd);
 void drbd_resync_set_all_bits(struct drbd_peer_device *pd, bool target);
 void drbd_resync_stop_being_source(struct drbd_peer_device *pd);
 void drbd_resync_helper_work(struct work_struct *work);
