@@ -257,8 +257,8 @@ struct drbd_uuids {
 	/* identifies the data last exposed to applications; not persistent */
 	u64 exposed;
 	/*
-	 * earlier values of @exposed, newest first, up to a 0; emptied when a
-	 * write completes in a generation that we have started without a disk
+	 * earlier values of @exposed, newest first, up to a 0; a completed
+	 * write leaves one, or none if we started its generation without a disk
 	 */
 	u64 last_exposed[DRBD_PREVIOUS_UUIDS];
 	/* the last UUID from a connected Primary; @exposed may lag behind it */
