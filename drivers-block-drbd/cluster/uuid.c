@@ -1198,6 +1198,11 @@ static noinline_for_stack u64 drbd_break_uuid_tie(struct drbd_peer_device *pd)
 	own = dev->uuids.current_uuid;
 	if (!drbd_uuid_generations_tied(&dev->uuids, &env, pd->conn->node_id))
 		return 0;
+	/* A resync from a third node may have replaced the data on either. */
+	if (env.disk != DRBD_D_UP_TO_DATE &&
+	    (pd->uuids.dirty_bits ||
+	     drbd_volume_out_of_sync(dev, pd->conn->node_id)))
+		return 0;
 	if (env.disk == DRBD_D_UP_TO_DATE && own > pd->uuids.current_uuid)
 		return drbd_node_mask(pd->conn->node_id);
 	drbd_uuid_set_current(&dev->uuids, pd->uuids.current_uuid, env.role);
