@@ -299,7 +299,10 @@ bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 	if (!drbd_strategy_is_source(pd->hs.d.strategy) &&
 	    env.disk == DRBD_D_UP_TO_DATE && drbd_peer_may_pass_on_lag(pd))
 		drbd_oos_update_peer(dev, node, 0, SECTOR_SIZE, true);
-	/* Bits alone must not make a disk that may lag our source. */
+	/*
+	 * Bits alone must not make a disk that may lag our source. Our claim
+	 * prevents that, but is only sent if we have bits, so set one here too.
+	 */
 	if (pd->hs.d.reconcile && pd->hs.d.strategy == DRBD_TARGET_USE_BITMAP &&
 	    pd->uuids.flags & ~flags & DRBD_UUID_FLAG_MAY_LAG &&
 	    pd->uuids.flags & DRBD_UUID_FLAG_STABLE) {

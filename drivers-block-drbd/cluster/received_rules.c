@@ -436,10 +436,10 @@ bool drbd_uuid_merged_by(const struct drbd_uuids *ids,
 	return drbd_uuid_known(ids, view->current_uuid - own);
 }
 
-/* Has our disk just dropped out, and not been left behind by @peer yet? */
-static bool was_mirror_of(const struct drbd_uuids *ids,
-			  const struct drbd_uuid_env *env,
-			  const struct drbd_uuid_peer *peer)
+/* Is our disk no longer UpToDate, but not yet left behind by @peer? */
+static bool stale_but_not_left_behind(const struct drbd_uuids *ids,
+				      const struct drbd_uuid_env *env,
+				      const struct drbd_uuid_peer *peer)
 {
 	return (env->disk == DRBD_D_OUTDATED || env->disk == DRBD_D_CONSISTENT) &&
 	       !is_sync_target(env) && peer->repl == DRBD_R_ESTABLISHED &&
@@ -457,7 +457,8 @@ bool drbd_uuid_generations_tied(const struct drbd_uuids *ids,
 {
 	const struct drbd_uuid_peer *peer = &env->peer[from];
 
-	return (mirror_view(env, from) || was_mirror_of(ids, env, peer)) &&
+	return (mirror_view(env, from) ||
+		stale_but_not_left_behind(ids, env, peer)) &&
 	       drbd_peer_is_past(peer, ids->current_uuid) &&
 	       !drbd_uuid_equal(ids->slots[from].uuid,
 				peer->uuids->current_uuid) &&
