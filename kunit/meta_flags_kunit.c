@@ -191,6 +191,31 @@ static void flags_resync_origin_test(struct kunit *test)
 	expect_flag(test, &state, origin, CLEAR);
 }
 
+/* Of two Primaries, the one with protocol A or B decides, in either order. */
+static void flags_two_primaries_test(struct kunit *test)
+{
+	const u32 both = DRBD_MDF_SYNC_MIRROR | DRBD_MDF_REMOTE_COPY;
+	struct drbd_state_dev dev = { .new.disk = DRBD_D_UP_TO_DATE };
+	struct drbd_state_conn conn[2] = {};
+	struct drbd_state_pd pd[2] = {};
+	struct drbd_state_vector s = {
+		.nconn = 2, .ndev = 1, .conn = conn, .dev = &dev, .pd = pd, .new.role = SEC,
+	};
+	int async;
+
+	for (async = 0; async < 2; async++) {
+		conn[async].async = true;
+		conn[!async].async = false;
+		conn[0].new.peer_role = PRI;
+		conn[1].new.peer_role = PRI;
+		dev.md_flags = DRBD_MDF_SYNC_MIRROR;
+		KUNIT_EXPECT_EQ(test, drbd_md_device_flags(&s, 0) & both, DRBD_MDF_REMOTE_COPY);
+		conn[async].new.peer_role = SEC;
+		dev.md_flags = DRBD_MDF_REMOTE_COPY;
+		KUNIT_EXPECT_EQ(test, drbd_md_device_flags(&s, 0) & both, DRBD_MDF_SYNC_MIRROR);
+	}
+}
+
 static void flags_quorum_test(struct kunit *test)
 {
 	struct md_state state = { .disk = DRBD_D_FAILED, .role = SEC };
@@ -405,6 +430,7 @@ static struct kunit_case flags_cases[] = {
 	KUNIT_CASE(flags_crashed_primary_test),
 	KUNIT_CASE(flags_detach_without_log_test),
 	KUNIT_CASE(flags_resync_origin_test),
+	KUNIT_CASE(flags_two_primaries_test),
 	KUNIT_CASE(flags_quorum_test),
 	KUNIT_CASE_PARAM(flags_data_test, data_gen_params),
 	KUNIT_CASE(flags_disk_round_trip_test),

@@ -97,11 +97,16 @@ static u32 md_primary_flags(u32 flags, const struct drbd_state_vector *s,
 			      (primary && !graceful && !s->dev[d].md_v08));
 }
 
+/* With two Primaries, one such link is enough to miss flushed writes. */
+static bool md_follows_async(const struct drbd_state_conn *conn)
+{
+	return conn->async && conn->new.peer_role == DRBD_ROLE_PRIMARY;
+}
+
 /* The flag outlasts the loss of the Primary, until all peers are in sync. */
 static bool md_is_sync_mirror(const struct drbd_state_vector *s, unsigned int d)
 {
-	bool mirror = s->dev[d].md_flags & DRBD_MDF_SYNC_MIRROR;
-	bool primary = drbd_state_peer_is_primary(s), lags = false;
+	bool primary = drbd_state_peer_is_primary(s), lags = !s->nconn;
 	unsigned int c;
 
 	if (s->new.role == DRBD_ROLE_PRIMARY)
@@ -109,14 +114,13 @@ static bool md_is_sync_mirror(const struct drbd_state_vector *s, unsigned int d)
 	for (c = 0; c < s->nconn; c++) {
 		const struct drbd_state_conn *conn = &s->conn[c];
 
-		if (conn->new.peer_role == DRBD_ROLE_PRIMARY)
-			mirror = !conn->async;
-		lags |= conn->async && primary;
-		lags |= !primary &&
-			(conn->new.cstate != DRBD_C_CONNECTED ||
-			 drbd_state_pd(s, d, c)->new.repl != DRBD_R_ESTABLISHED);
+		if (md_follows_async(conn))
+			return false;
+		lags |= primary ? conn->async :
+			conn->new.cstate != DRBD_C_CONNECTED ||
+			drbd_state_pd(s, d, c)->new.repl != DRBD_R_ESTABLISHED;
 	}
-	return mirror && (lags || !s->nconn);
+	return lags && (primary || s->dev[d].md_flags & DRBD_MDF_SYNC_MIRROR);
 }
 
 /* A peer that has seen the demotion of a Primary has got all of its writes. */
@@ -130,13 +134,13 @@ static bool md_is_remote_copy(const struct drbd_state_vector *s, unsigned int d)
 	for (c = 0; c < s->nconn; c++) {
 		const struct drbd_state_conn *conn = &s->conn[c];
 
-		if (conn->new.peer_role == DRBD_ROLE_PRIMARY)
-			return conn->async;
+		if (md_follows_async(conn))
+			return true;
 		if (conn->old.peer_role == DRBD_ROLE_PRIMARY &&
 		    conn->new.peer_role == DRBD_ROLE_SECONDARY)
 			remote = false;
 	}
-	return remote;
+	return remote && !drbd_state_peer_is_primary(s);
 }
 
 /*
