@@ -447,9 +447,11 @@ static void drbd_req_use_generation(struct drbd_req *req)
 		drbd_note_missed_write_84(req->dev);
 	/*
 	 * Do not hide the loss of our own writes by giving up their UUID. For a
-	 * write that completes after a rotation, that is the previous one.
+	 * write that completes after a rotation, that is the previous one, or
+	 * an earlier one. Test first, as every write reads this cache line.
 	 */
-	req->dev->uuids.last_exposed[1] = 0;
+	if (req->dev->uuids.last_exposed[1])
+		req->dev->uuids.last_exposed[1] = 0;
 	if (drbd_uuid_equal(exposed->created, req->dev->uuids.exposed) &&
 	    drbd_epoch_reached(req->epoch, exposed->epoch))
 		req->dev->uuids.last_exposed[0] = 0;
