@@ -176,6 +176,7 @@ struct drbd_peer_report {
 	s8 neg;			/* the result for a Negotiating local disk */
 	bool stale;		/* see drbd_attached_disk_is_stale() */
 	bool missed;		/* see drbd_uuid_comparison_missed() */
+	bool both_source;	/* see drbd_resync_both_are_source() */
 	bool superseded;	/* see drbd_reported_superseded() */
 };
 
@@ -216,6 +217,9 @@ static bool drbd_peer_state_record(struct drbd_peer_device *pd,
 	pd->dev->io.valid = false;
 	drbd_req_kick_waiting(pd->dev);
 	rep->missed = drbd_uuid_comparison_missed(pd, rep->before);
+	rep->both_source = drbd_resync_both_are_source(rep->before,
+						       pd->resync.rx_done,
+						       state->conn);
 	return true;
 }
 
@@ -392,8 +396,7 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 		drbd_outdate_if_behind(pd->dev);
 	if (rep.missed)
 		drbd_outdate_older_disk(pd);
-	if (rep.missed ||
-	    drbd_resync_both_are_source(rep.before, state->conn)) {
+	if (rep.missed || rep.both_source) {
 		drbd_warn(pd, "disks must be compared; reconnecting\n");
 		drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
 		return 0;

@@ -52,9 +52,14 @@ bool drbd_resync_must_repeat(enum drbd_repl repl, enum drbd_repl wanted)
  * Both nodes compared UUIDs at different times, became source, and took each
  * other's bitmap for the reply. The caller disconnects. @told is the state that
  * the peer reports.
+ *
+ * The peer may start and finish before we start, so WFBitMapS counts once its
+ * bitmap has arrived (@rx_done). Until then, @told may be of an earlier resync.
  */
-bool drbd_resync_both_are_source(enum drbd_repl repl, u8 told)
+bool drbd_resync_both_are_source(enum drbd_repl repl, bool rx_done, u8 told)
 {
+	if (repl == DRBD_R_WF_BITMAP_S && rx_done)
+		repl = DRBD_R_SYNC_SOURCE;
 	return drbd_repl_is_source(repl) && drbd_repl_is_source(told);
 }
 

@@ -14,7 +14,7 @@
 bool drbd_resync_refuse_bitmap(enum drbd_repl repl, enum drbd_node_role role,
 			       enum drbd_disk disk, enum drbd_disk peer_disk);
 bool drbd_resync_must_repeat(enum drbd_repl repl, enum drbd_repl wanted);
-bool drbd_resync_both_are_source(enum drbd_repl repl, u8 told);
+bool drbd_resync_both_are_source(enum drbd_repl repl, bool rx_done, u8 told);
 
 /* First protocol version with P_RS_CANCEL_AHEAD */
 #define DRBD_PROTO_CANCEL_AHEAD	115
