@@ -41,6 +41,7 @@ struct md_state {
 	bool peer_primary;
 	bool peer_was_primary;
 	bool async;
+	bool established;
 	bool peer_up_to_date;
 	bool peer_request;
 	bool graceful_detach;
@@ -61,6 +62,7 @@ static u32 device_flags(u32 flags, const struct md_state *state)
 	};
 	struct drbd_state_pd pd = {
 		.new.disk = state->peer_up_to_date ? DRBD_D_UP_TO_DATE : DRBD_D_DISKLESS,
+		.new.repl = state->established ? DRBD_R_ESTABLISHED : DRBD_R_OFF,
 	};
 	struct drbd_state_dev dev = {
 		.new = {
@@ -171,6 +173,18 @@ static void flags_detach_without_log_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, device_flags(DRBD_MDF_AL_DISABLED, &state) & crashed);
 	state.unlogged_writes = true;
 	KUNIT_EXPECT_TRUE(test, device_flags(DRBD_MDF_AL_DISABLED, &state) & crashed);
+}
+
+static void flags_outdated_mirror_test(struct kunit *test)
+{
+	struct md_state state = { DRBD_D_OUTDATED, SEC, .established = true };
+
+	expect_flag(test, &state, DRBD_MDF_SYNC_MIRROR, KEEP);
+	state.peer_primary = true;
+	expect_flag(test, &state, DRBD_MDF_SYNC_MIRROR, CLEAR);
+	state.peer_primary = false;
+	state.disk = DRBD_D_UP_TO_DATE;
+	expect_flag(test, &state, DRBD_MDF_SYNC_MIRROR, CLEAR);
 }
 
 static void flags_resync_origin_test(struct kunit *test)
@@ -429,6 +443,7 @@ static struct kunit_case flags_cases[] = {
 	KUNIT_CASE_PARAM(flags_primary_ind_test, primary_gen_params),
 	KUNIT_CASE(flags_crashed_primary_test),
 	KUNIT_CASE(flags_detach_without_log_test),
+	KUNIT_CASE(flags_outdated_mirror_test),
 	KUNIT_CASE(flags_resync_origin_test),
 	KUNIT_CASE(flags_two_primaries_test),
 	KUNIT_CASE(flags_quorum_test),

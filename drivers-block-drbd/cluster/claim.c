@@ -216,6 +216,19 @@ bool drbd_reconnect_as_mirror(struct drbd_peer_device *pd)
 	return true;
 }
 
+/* Likewise, but call this before our Outdated disk asks @pd for a resync. */
+bool drbd_reconnect_as_outdated_mirror(struct drbd_peer_device *pd)
+{
+	scoped_guard(spinlock_irq, &pd->dev->res->st.lock) {
+		if (drbd_pd_repl(pd) != DRBD_R_ESTABLISHED ||
+		    drbd_req_disk(pd->dev) != DRBD_D_OUTDATED ||
+		    !drbd_mirror_outranks(pd))
+			return false;
+	}
+	drbd_reconnect(pd->conn, "the peer may lack writes");
+	return true;
+}
+
 static void drbd_maybe_withdraw_claim(struct drbd_peer_device *pd,
 				      const struct drbd_uuid_env *env)
 {

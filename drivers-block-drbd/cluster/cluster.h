@@ -298,6 +298,7 @@ int drbd_got_state(struct drbd_peer_device *pd,
 /* claim.c */
 bool drbd_uuid_revise_claim(struct drbd_peer_device *pd);
 bool drbd_reconnect_as_mirror(struct drbd_peer_device *pd);
+bool drbd_reconnect_as_outdated_mirror(struct drbd_peer_device *pd);
 
 /* compare.c */
 void drbd_add_last_peer_uuids(struct drbd_device *dev,

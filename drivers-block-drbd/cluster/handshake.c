@@ -856,6 +856,9 @@ static bool drbd_handshake_mirror_waits(struct drbd_peer_device *pd)
 	    !drbd_uuid_equal(pd->uuids.current_uuid, pd->dev->uuids.current_uuid))
 		return false;
 	follows = primary || !(pd->uuids.flags & DRBD_UUID_FLAG_STABLE);
+	/* Beside a Primary without data, both disks would end up Outdated. */
+	follows |= drbd_req_disk(pd->dev) == DRBD_D_OUTDATED &&
+		   drbd_state_peer_is_primary(&conn->res->st.s);
 	yielded = pd->mirror_yields;
 	if (!follows || !drbd_mirror_outranks(pd) ||
 	    drbd_owes_crash_resync(pd, true)) {

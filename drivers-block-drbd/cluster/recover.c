@@ -773,7 +773,8 @@ void drbd_resync_request_work(struct work_struct *work)
 	if (!drbd_uuids_frozen(dev))
 		pd = drbd_resync_request_get_source(dev, &remind);
 	if (pd && !(remind && drbd_bitmap_give_up(pd)) &&
-	    !drbd_reconnect_to_revert(pd)) {
+	    !drbd_reconnect_to_revert(pd) &&
+	    !drbd_reconnect_as_outdated_mirror(pd)) {
 		drbd_info(pd, "asking for a resync\n");
 		if (drbd_conn_is_84(pd->conn)) {
 			drbd_84_request_resync(pd);

@@ -534,6 +534,32 @@ static bool drbd_mirror_delegates(struct drbd_peer_device *pd)
 }
 
 /*
+ * A mirror is outdated when it leaves the Primary. But the writes that it then
+ * misses follow a new UUID, so an asynchronous peer that still has ours has not
+ * got that far. See raise_outdated_mirror() for the disk states.
+ */
+static noinline_for_stack bool
+drbd_outdated_mirror_is_ahead(struct drbd_peer_device *pd, bool awaited)
+{
+	bool peer_stable = pd->uuids.flags & DRBD_UUID_FLAG_STABLE;
+	struct drbd_device *dev = pd->dev;
+	struct drbd_uuid_env env;
+
+	if (dev->outdated || !drbd_crash_outranks_disks(pd->conn) ||
+	    pd->state.role == DRBD_ROLE_PRIMARY ||
+	    pd->state.disk < DRBD_D_OUTDATED ||
+	    !drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.current_uuid))
+		return false;
+	drbd_volume_uuid_env(dev, &env);
+	/* Only a connect can wait for the peer to lose the Primary too. */
+	if (drbd_uuid_connected(&env.peer[pd->conn->node_id]))
+		return peer_stable && (awaited || drbd_uuid_stable(&env));
+	/* A Primary without data does not count. */
+	return drbd_uuid_stable(&env) ||
+	       (peer_stable && !drbd_uuid_data_accessible(&env));
+}
+
+/*
  * We have all completed writes of a lost Primary; the peer may not. That still
  * holds if the Primary is back, but has no data until our disk is attached.
  */
@@ -547,11 +573,14 @@ bool drbd_mirror_outranks(struct drbd_peer_device *pd)
 		       dev->no_primary_data &&
 		       pd->state.role != DRBD_ROLE_PRIMARY;
 
-	return md & DRBD_MDF_SYNC_MIRROR && md & DRBD_MDF_WAS_UP_TO_DATE &&
-	       (drbd_crash_outranks_disks(pd->conn) ||
+	if (!(md & DRBD_MDF_SYNC_MIRROR) || !(md & DRBD_MDF_CONSISTENT) ||
+	    !drbd_oos_from_writes(dev, pd->conn->node_id))
+		return false;
+	if (!(md & DRBD_MDF_WAS_UP_TO_DATE))
+		return drbd_outdated_mirror_is_ahead(pd, awaited);
+	return (drbd_crash_outranks_disks(pd->conn) ||
 		drbd_mirror_delegates(pd)) &&
-	       (awaited || drbd_device_is_stable(dev)) &&
-	       drbd_oos_from_writes(dev, pd->conn->node_id);
+	       (awaited || drbd_device_is_stable(dev));
 }
 
 /* A protocol C peer cannot tell that our data came with protocol A or B. */
@@ -621,15 +650,16 @@ static bool peer_can_undo_writes(struct drbd_peer_device *pd)
 /*
  * With protocols A and B, CRASHED_PRIMARY makes us the source whatever the disk
  * states are. So a disk that was not UpToDate, or that comes too late, sends
- * PRIMARY_LOST_QUORUM instead, which a better disk state overrides.
+ * PRIMARY_LOST_QUORUM instead, which a better disk state overrides. A @mirror
+ * need not have been UpToDate.
  */
 static bool crash_yields(struct drbd_peer_device *pd,
 			 const struct drbd_state_dev *sd, bool handshake,
-			 bool too_late)
+			 bool too_late, bool mirror)
 {
 	if (!handshake && pd->state.disk > DRBD_D_NEGOTIATING)
 		return false;
-	if (!too_late && sd->md_flags & DRBD_MDF_WAS_UP_TO_DATE)
+	if (!too_late && (mirror || sd->md_flags & DRBD_MDF_WAS_UP_TO_DATE))
 		return false;
 	return drbd_crash_outranks_disks(pd->conn);
 }
@@ -687,8 +717,8 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 	bool in_use = sd->old.disk == DRBD_D_NEGOTIATING &&
 		      pd->state.disk == DRBD_D_UP_TO_DATE &&
 		      (st->s.weak || (!mirror && !drbd_device_is_stable(dev)));
-	bool yields = crashed &&
-		      crash_yields(pd, sd, connecting || attach, in_use);
+	bool yields = crashed && crash_yields(pd, sd, connecting || attach,
+					      in_use, mirror);
 	const struct drbd_uuid_flag_input own = {
 		.discard = discards_own_data(pd, sd, connecting, attach),
 		.inconsistent = !(sd->md_flags & DRBD_MDF_CONSISTENT),

@@ -504,6 +504,28 @@ static void initial_source_for_84(const struct rule_ctx *at)
 		pd->new.disk = DRBD_D_UP_TO_DATE;
 }
 
+/*
+ * An Outdated mirror that overwrites a better disk of its generation takes over
+ * that disk's state, or none would be left; see drbd_mirror_outranks().
+ */
+static void raise_outdated_mirror(const struct rule_ctx *at)
+{
+	const struct drbd_state_pd *pd = at->pd;
+
+	if (!(at->dev->md_flags & DRBD_MDF_SYNC_MIRROR) || !at->conn->async ||
+	    at->dev->new.disk != DRBD_D_OUTDATED ||
+	    pd->new.repl != DRBD_R_WF_BITMAP_S ||
+	    pd->old.repl > DRBD_R_ESTABLISHED || !pd->stable ||
+	    !drbd_uuid_equal(pd->current_uuid, at->dev->current_uuid) ||
+	    primary_differs(at) || drbd_state_needs_resync(at->s, at->d))
+		return;
+	raise_disk(at, pd->new.disk);
+	/* Our return would have settled the peer; see peer_disk_returns(). */
+	if (pd->new.disk == DRBD_D_CONSISTENT &&
+	    drbd_state_may_be_up_to_date(at->s, at->d))
+		raise_disk(at, DRBD_D_UP_TO_DATE);
+}
+
 static void clamp_disks(const struct rule_ctx *at)
 {
 	const struct drbd_state_clamp *limit =
@@ -979,8 +1001,8 @@ void drbd_state_sanitize(struct drbd_state_vector *s, unsigned int flags)
 	};
 	static const rule_fn resync_rules[] = {
 		pause_new_source, update_source_pause, pause_other_peers,
-		no_consistent_for_84, initial_source_for_84, clamp_disks,
-		cancel_peer_detach,
+		no_consistent_for_84, initial_source_for_84,
+		raise_outdated_mirror, clamp_disks, cancel_peer_detach,
 		upgrade_outdated_disk, undo_outdate, settle_consistent,
 		outdate_instead_of_consistent, keep_disk_fenced,
 		consume_got_stable,

@@ -120,6 +120,8 @@ static bool md_is_sync_mirror(const struct drbd_state_vector *s, unsigned int d)
 			conn->new.cstate != DRBD_C_CONNECTED ||
 			drbd_state_pd(s, d, c)->new.repl != DRBD_R_ESTABLISHED;
 	}
+	/* An Outdated disk has yet to be compared with its connected peers. */
+	lags |= !primary && s->dev[d].new.disk == DRBD_D_OUTDATED;
 	return lags && (primary || s->dev[d].md_flags & DRBD_MDF_SYNC_MIRROR);
 }
 
