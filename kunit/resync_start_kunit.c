@@ -52,10 +52,13 @@ static void start_repeat_test(struct kunit *test)
 
 static void start_both_source_test(struct kunit *test)
 {
-	KUNIT_EXPECT_TRUE(test, drbd_resync_both_are_source(R(SYNC_SOURCE), false, R(PAUSED_SYNC_S)));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_both_are_source(R(SYNC_SOURCE), false, R(PAUSED_SYNC_T)));
+	KUNIT_EXPECT_TRUE(test,
+			  drbd_resync_both_are_source(R(SYNC_SOURCE), false, R(PAUSED_SYNC_S)));
+	KUNIT_EXPECT_FALSE(test,
+			   drbd_resync_both_are_source(R(SYNC_SOURCE), false, R(PAUSED_SYNC_T)));
 	/* Only a report that follows the peer's bitmap is about this resync. */
-	KUNIT_EXPECT_FALSE(test, drbd_resync_both_are_source(R(WF_BITMAP_S), false, R(SYNC_SOURCE)));
+	KUNIT_EXPECT_FALSE(test,
+			   drbd_resync_both_are_source(R(WF_BITMAP_S), false, R(SYNC_SOURCE)));
 	KUNIT_EXPECT_TRUE(test, drbd_resync_both_are_source(R(WF_BITMAP_S), true, R(SYNC_SOURCE)));
 	KUNIT_EXPECT_FALSE(test, drbd_resync_both_are_source(R(WF_BITMAP_S), true, R(SYNC_TARGET)));
 	KUNIT_EXPECT_FALSE(test, drbd_resync_both_are_source(R(WF_BITMAP_T), true, R(SYNC_SOURCE)));
