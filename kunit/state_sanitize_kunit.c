@@ -18,6 +18,9 @@ struct rule_row {
 	const char *implied;
 };
 
+/* DRBD_MDF_SYNC_MIRROR | DRBD_MDF_CONSISTENT, with a protocol A peer */
+#define OUTDATED_MIRROR "disk=Outdated md_flags=0x1000001 c0.async=1 "
+
 static const struct rule_row rule_rows[] = {
 	{ "ignore outdate", 1, "disk=Inconsistent", "disk=Outdated", DRBD_CHG_IGN_OUTD,
 	  "disk=Inconsistent" },
@@ -193,12 +196,14 @@ static const struct rule_row rule_rows[] = {
 	{ "Consistent source beside a Primary", 2, "p0.repl=SyncTarget p0.resync_active=1\n"
 	  "disk=Inconsistent p0.pdsk=Consistent c1.peer=Pri", "p0.repl=Established disk=Consistent",
 	  0, "disk=Outdated" },
-	{ "mirror: overwrites a remote disk", 1, "disk=Outdated md_flags=0x1000001 c0.async=1",
+	{ "mirror: overwrites a remote disk", 1, OUTDATED_MIRROR,
 	  "p0.repl=WFBitMapS", 0, "disk=UpToDate p0.pdsk=Consistent" },
-	{ "mirror: overwrites a Consistent one", 1, "disk=Outdated md_flags=0x1000001 c0.async=1\n"
-	  "p0.pdsk=Consistent", "p0.repl=WFBitMapS", 0, "disk=UpToDate" },
-	{ "mirror: overwrites an older one", 1, "disk=Outdated md_flags=0x1000001 c0.async=1\n"
-	  "p0.peer_uuid=0x2000", "p0.repl=WFBitMapS", 0, "p0.pdsk=Consistent" },
+	{ "mirror: overwrites a Consistent one", 1, OUTDATED_MIRROR "p0.pdsk=Consistent",
+	  "p0.repl=WFBitMapS", 0, "disk=UpToDate" },
+	{ "mirror: overwrites an older one", 1, OUTDATED_MIRROR "p0.peer_uuid=0x2000",
+	  "p0.repl=WFBitMapS", 0, "p0.pdsk=Consistent" },
+	{ "mirror: outdated by command", 1, OUTDATED_MIRROR "outdated=1",
+	  "p0.repl=WFBitMapS", 0, "p0.pdsk=Consistent" },
 	{ "fenced: the Primary is away", 2, "OFF0 c0.may_be_primary=1 c0.fencing=2 outdated=1\n"
 	  "disk=Outdated p1.+got_stable", "", 0, "p1.got_stable=0" },
 	{ "fenced: during a resync", 2, "OFF0 c0.may_be_primary=1 c0.fencing=2 outdated=1\n"

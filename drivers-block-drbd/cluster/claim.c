@@ -216,7 +216,10 @@ bool drbd_reconnect_as_mirror(struct drbd_peer_device *pd)
 	return true;
 }
 
-/* Likewise, but call this before our Outdated disk asks @pd for a resync. */
+/*
+ * Call before asking @pd for a resync. An Outdated mirror that may be ahead of
+ * @pd only prevails in a handshake, so reconnect instead and return true.
+ */
 bool drbd_reconnect_as_outdated_mirror(struct drbd_peer_device *pd)
 {
 	scoped_guard(spinlock_irq, &pd->dev->res->st.lock) {

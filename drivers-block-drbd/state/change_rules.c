@@ -513,7 +513,7 @@ static void raise_outdated_mirror(const struct rule_ctx *at)
 	const struct drbd_state_pd *pd = at->pd;
 
 	if (!(at->dev->md_flags & DRBD_MDF_SYNC_MIRROR) || !at->conn->async ||
-	    at->dev->new.disk != DRBD_D_OUTDATED ||
+	    at->dev->new.disk != DRBD_D_OUTDATED || at->dev->outdated ||
 	    pd->new.repl != DRBD_R_WF_BITMAP_S ||
 	    pd->old.repl > DRBD_R_ESTABLISHED || !pd->stable ||
 	    !drbd_uuid_equal(pd->current_uuid, at->dev->current_uuid) ||

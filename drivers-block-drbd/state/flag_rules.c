@@ -106,7 +106,7 @@ static bool md_follows_async(const struct drbd_state_conn *conn)
 /* The flag outlasts the loss of the Primary, until all peers are in sync. */
 static bool md_is_sync_mirror(const struct drbd_state_vector *s, unsigned int d)
 {
-	bool primary = drbd_state_peer_is_primary(s), lags = !s->nconn;
+	bool async_peer = false, unsettled = !s->nconn;
 	unsigned int c;
 
 	if (s->new.role == DRBD_ROLE_PRIMARY)
@@ -116,13 +116,16 @@ static bool md_is_sync_mirror(const struct drbd_state_vector *s, unsigned int d)
 
 		if (md_follows_async(conn))
 			return false;
-		lags |= primary ? conn->async :
-			conn->new.cstate != DRBD_C_CONNECTED ||
-			drbd_state_pd(s, d, c)->new.repl != DRBD_R_ESTABLISHED;
+		async_peer |= conn->async;
+		if (conn->new.cstate != DRBD_C_CONNECTED ||
+		    drbd_state_pd(s, d, c)->new.repl != DRBD_R_ESTABLISHED)
+			unsettled = true;
 	}
+	if (drbd_state_peer_is_primary(s))
+		return async_peer;
 	/* An Outdated disk has yet to be compared with its connected peers. */
-	lags |= !primary && s->dev[d].new.disk == DRBD_D_OUTDATED;
-	return lags && (primary || s->dev[d].md_flags & DRBD_MDF_SYNC_MIRROR);
+	unsettled |= s->dev[d].new.disk == DRBD_D_OUTDATED;
+	return unsettled && s->dev[d].md_flags & DRBD_MDF_SYNC_MIRROR;
 }
 
 /* A peer that has seen the demotion of a Primary has got all of its writes. */
