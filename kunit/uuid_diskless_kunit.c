@@ -366,6 +366,9 @@ static void diskless_unconfirmed_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_diskless_release_held(&exposed, true, true));
 	KUNIT_EXPECT_TRUE(test, exposed.unconfirmed);
 	KUNIT_EXPECT_EQ(test, exposed.predecessors[0], 0);
+	/* Neither the confirmation nor the release clears the ancestors. */
+	KUNIT_EXPECT_EQ(test, exposed.ancestors[0], P(D));
+	KUNIT_EXPECT_EQ(test, exposed.ancestors[3], A);
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_hold(&exposed, false, 10));
 	KUNIT_EXPECT_TRUE(test, drbd_diskless_must_hold(&exposed, false, 11));
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_release_held(&exposed, true, true));

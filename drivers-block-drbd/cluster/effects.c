@@ -680,7 +680,8 @@ drbd_send_skipped_uuids(struct drbd_peer_device *pd, u64 from)
 
 	guard(mutex)(&pd->state_mutex);
 	scoped_guard(spinlock_irq, &dev->res->st.lock) {
-		memcpy(uuids, dev->exposed.predecessors, sizeof(uuids));
+		/* Acks of resent writes may have cleared the predecessors. */
+		memcpy(uuids, dev->exposed.ancestors, sizeof(uuids));
 		drbd_volume_uuid_env(dev, &env);
 		/* Replies to the older UUIDs must not reset pd->uuids. */
 		pd->told.current_uuid = dev->uuids.exposed;

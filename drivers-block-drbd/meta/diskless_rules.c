@@ -210,6 +210,7 @@ u64 drbd_diskless_rotate_uuid(struct drbd_uuids *ids, struct drbd_uuid_env *env,
 		exposed->held = epoch;
 	}
 	uuid_list_push(exposed->predecessors, ids->exposed);
+	uuid_list_push(exposed->ancestors, ids->exposed);
 	exposed->epoch = epoch;
 	if (drbd_uuid_equal(exposed->unused, ids->exposed)) {
 		uuid_list_push(exposed->also_unused, ids->exposed);
