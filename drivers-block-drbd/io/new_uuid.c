@@ -319,13 +319,16 @@ u64 drbd_acking_peers(struct drbd_device *dev)
 /* Mask of the Secondaries that take a write for each other's confirmation */
 static u64 drbd_followers(struct drbd_device *dev)
 {
-	u64 nodes = drbd_acking_peers(dev) & ~drbd_io_state(dev)->stale;
+	const struct drbd_io_state *io = drbd_io_state(dev);
+	u64 nodes = drbd_acking_peers(dev);
 
-	/* One that has restarted does not know of a former second Primary. */
-	if (hweight64(nodes) < 2 ||
-	    hweight64(dev->res->cluster.last_primaries) > 1)
+	/* An Inconsistent peer may be UpToDate by the time it gets the UUID. */
+	if (hweight64(nodes & (~io->stale | io->send_data)) < 2)
 		return 0;
-	return nodes;
+	/* One that has restarted does not know of a former second Primary. */
+	if (hweight64(dev->res->cluster.last_primaries) > 1)
+		return 0;
+	return nodes & ~io->stale;
 }
 
 /* Is the UpToDate peer @pd expected to confirm our last UUID soon? */
