@@ -193,6 +193,21 @@ static noinline_for_stack u64 drbd_adopt_merged_uuid(struct drbd_device *dev)
 	return r.tell;
 }
 
+/*
+ * Our UUID succeeds @uuid. If they have @crossed, a disk that has yet to get
+ * ours may add @uuid to the previous one. It can fail with that sum.
+ */
+static void drbd_keep_current_uuid(struct drbd_device *dev, u64 uuid,
+				   bool crossed)
+{
+	struct drbd_uuids *ids = &dev->uuids;
+	u64 sum = (uuid & ~DRBD_UUID_PRIMARY) + ids->previous[0];
+
+	if (crossed)
+		dev->md_dirty |= drbd_uuid_push_history(ids, sum);
+	dev->md_dirty |= drbd_uuid_push_history(ids, uuid);
+}
+
 /* @last is the UUID that the peer had sent before P_CURRENT_UUID, or 0. */
 static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 					u64 weak, u64 last)
@@ -234,9 +249,9 @@ static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 		next = (uuid & ~DRBD_UUID_PRIMARY) + dev->uuids.current_uuid;
 	if (drbd_uuid_overtaken(&dev->uuids, &env, uuid) ||
 	    drbd_new_uuid_succeeds(dev, weak)) {
-		dev->md_dirty |= drbd_uuid_push_history(&dev->uuids, uuid);
+		drbd_keep_current_uuid(dev, uuid, ours);
 	} else if (ours && !theirs && !behind) {
-		dev->md_dirty |= drbd_uuid_push_history(&dev->uuids, uuid);
+		drbd_keep_current_uuid(dev, uuid, true);
 		r.tell = ~0ULL;
 	} else {
 		drbd_uuid_received_new_current(&dev->uuids, &env, next,
