@@ -190,9 +190,9 @@ static bool majority_of_disks(int vol, u32 nodes)
 /* Unlike uuids_of(), this is no point of preemption. */
 u64 current_uuid_of(const struct node *n, int vol)
 {
-	const struct drbd_device *dev = sim_minor_disk(minor_of(n->life, vol))->private_data;
+	const struct gendisk *disk = n->life ? sim_minor_disk(minor_of(n->life, vol)) : NULL;
 
-	return dev->uuids.current_uuid;
+	return disk ? ((const struct drbd_device *)disk->private_data)->uuids.current_uuid : 0;
 }
 
 /*
@@ -380,11 +380,13 @@ static void find_excuses(bool power_failure)
 	}
 }
 
+/* A volume that does not exist has none, like one that was just created. */
 const struct drbd_uuids *uuids_of(const struct node *n, int vol)
 {
-	struct drbd_device *dev = xa_load(&n->life->res->devices, vol);
+	static const struct drbd_uuids none;
+	struct drbd_device *dev = n->life && n->life->res ? xa_load(&n->life->res->devices, vol) : NULL;
 
-	return &dev->uuids;
+	return dev ? &dev->uuids : &none;
 }
 
 /* Has this Primary left all other disks behind? It may have done so while a request that is to fail was on its disk. */
