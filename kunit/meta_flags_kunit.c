@@ -193,7 +193,9 @@ static void flags_resync_origin_test(struct kunit *test)
 	struct md_state state = { DRBD_D_UP_TO_DATE, SEC, .peer_up_to_date = true };
 
 	expect_flag(test, &state, origin, KEEP);
+	expect_flag(test, &state, DRBD_MDF_OVERWRITTEN | DRBD_MDF_OVERWRITTEN_PRIMARY, KEEP);
 	state.peer_primary = true;
+	expect_flag(test, &state, DRBD_MDF_OVERWRITTEN | DRBD_MDF_OVERWRITTEN_PRIMARY, CLEAR);
 	expect_flag(test, &state, origin, CLEAR);
 	state.async = true;
 	expect_flag(test, &state, DRBD_MDF_REMOTE_COPY, SET);

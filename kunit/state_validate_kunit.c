@@ -348,6 +348,13 @@ struct refusal {
 	enum drbd_rv rv;
 };
 
+/* Peer 0 is a mirror with marked blocks, and peer 1 a remote disk. */
+#define MIRROR_AWAY "OFF0 p0.marked=1 c1.async=1 "
+/* UpToDate, and DRBD_MDF_{REMOTE_COPY,OVERWRITTEN,OVERWRITTEN_PRIMARY} */
+#define OVERWRITTEN MIRROR_AWAY "md_flags=0xe000011 "
+/* was UpToDate, and DRBD_MDF_SYNC_MIRROR */
+#define DETACHED "disk=Diskless md_flags=0x1000011 c1.async=1 p1.marked=1 "
+
 static const struct refusal refusals[] = {
 	{ "two Primaries: the second peer", 2, 1, "c1.peer=Pri", "role=Pri", 0,
 	  DRBD_SS_TWO_PRIMARIES },
@@ -422,6 +429,40 @@ static const struct refusal refusals[] = {
 	{ "data access: peers with newer data in reach", 2, 1,
 	  "disk=Inconsistent p0.repl=SyncTarget p0.pdsk=Outdated p0.peer_uuid=0x2000\n"
 	  "p1.repl=PausedSyncT p1.peer_uuid=0x2000", "role=Pri", 0, DRBD_SS_SUCCESS },
+	{ "lag: overwritten", 2, 1,
+	  OVERWRITTEN, "role=Pri", 0, DRBD_SS_NO_UP_TO_DATE_DISK },
+	{ "lag: forced", 2, 1,
+	  OVERWRITTEN, "role=Pri", DRBD_CHG_FORCE_UP_TO_DATE, DRBD_SS_SUCCESS },
+	{ "lag: not overwritten", 2, 1,
+	  MIRROR_AWAY "crashed_primary=1", "role=Pri", 0, DRBD_SS_SUCCESS },
+	{ "lag: about to be overwritten", 2, 1,
+	  MIRROR_AWAY "crashed_primary=1 disk=Outdated p1.repl=WFBitMapT", "role=Pri", 0,
+	  DRBD_SS_NO_UP_TO_DATE_DISK },
+	{ "lag: a mirror has caught up with the remote disk", 2, 1,
+	  MIRROR_AWAY "md_flags=0x6000011", "role=Pri", 0, DRBD_SS_SUCCESS },
+	{ "lag: nothing marked", 2, 1,
+	  OVERWRITTEN "p0.marked=0", "role=Pri", 0, DRBD_SS_SUCCESS },
+	{ "lag: no mirror", 2, 1,
+	  OVERWRITTEN "c0.async=1", "role=Pri", 0, DRBD_SS_SUCCESS },
+	{ "lag: the mirror never had a disk", 2, 1,
+	  OVERWRITTEN "slot1=0x80010000", "role=Pri", 0, DRBD_SS_SUCCESS },
+	{ "lag: the mirror is Outdated", 2, 1,
+	  OVERWRITTEN "p0.pdsk=Outdated slot1=0x80010012", "role=Pri", 0, DRBD_SS_SUCCESS },
+	{ "lag: the mirror was left behind", 2, 1,
+	  OVERWRITTEN "p0.bitmap_uuid=0x800", "role=Pri", 0, DRBD_SS_SUCCESS },
+	{ "lag: the mirror is our source", 2, 1,
+	  "md_flags=0xc000000 p0.marked=1 c1.async=1 disk=Inconsistent\n"
+	  "p0.repl=SyncTarget", "role=Pri", 0, DRBD_SS_SUCCESS },
+	{ "lag: detached mirror", 2, 1,
+	  DETACHED "OFF0", "role=Pri", 0, DRBD_SS_NO_UP_TO_DATE_DISK },
+	{ "lag: detached after the resync", 2, 1,
+	  DETACHED "OFF0 p1.marked=0", "role=Pri", 0, DRBD_SS_SUCCESS },
+	{ "lag: detached beside a Primary", 2, 1,
+	  DETACHED "OFF0 md_flags=0x1000001", "role=Pri", 0, DRBD_SS_SUCCESS },
+	{ "lag: detached, the remote disk has moved on", 2, 1,
+	  DETACHED "OFF0 p1.peer_uuid=0x2000", "role=Pri", 0, DRBD_SS_SUCCESS },
+	{ "lag: detached, with a second mirror", 2, 1,
+	  DETACHED, "role=Pri", 0, DRBD_SS_SUCCESS },
 	{ "open device: reader loses data", 1, 1, "open_cnt=1 disk=Diskless",
 	  "c0.cs=Disconnecting p0.repl=Off", 0, DRBD_SS_NO_UP_TO_DATE_DISK },
 	{ "open device: no veto on a local change", 1, 1, "open_cnt=1 OFF0", "disk=Outdated",

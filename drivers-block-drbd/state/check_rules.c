@@ -12,9 +12,11 @@
  */
 
 #include <linux/array_size.h>
+#include <linux/kernel.h>
 #include <linux/minmax.h>
 
 #include "change_rules.h"
+#include "flag_rules.h"
 #include "meta_types.h"
 #include "quorum_rules.h"
 
@@ -266,6 +268,88 @@ static enum drbd_rv check_data_access(const struct check_ctx *at)
 	return DRBD_SS_SUCCESS;
 }
 
+/* Would we read from a peer with protocol C, or from another generation? */
+static bool data_bypasses_lag(const struct check_ctx *at)
+{
+	unsigned int c;
+
+	for (c = 0; c < at->s->nconn; c++) {
+		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
+
+		if (pd->new.disk == DRBD_D_UP_TO_DATE &&
+		    (!at->s->conn[c].async ||
+		     !drbd_uuid_equal(pd->current_uuid, at->dev->current_uuid)))
+			return at->dev->new.disk != DRBD_D_UP_TO_DATE;
+	}
+	return false;
+}
+
+/* DRBD_MDF_OVERWRITTEN_PRIMARY, but also while before-resync-target runs */
+static bool disk_is_overwritten(const struct check_ctx *at)
+{
+	u32 md = at->dev->md_flags;
+	const struct drbd_state_pd *pd;
+
+	if (md & DRBD_MDF_OVERWRITTEN_PRIMARY)
+		return true;
+	if (md & DRBD_MDF_REMOTE_COPY)
+		return false;
+	drbd_state_for_each_pd(at->s, at->d, pd) {
+		if (pd->new.repl == DRBD_R_WF_BITMAP_T)
+			return at->dev->new.crashed_primary;
+	}
+	return false;
+}
+
+/* May this peer still have the writes that a lagging disk has undone here? */
+static bool mirror_has_more(const struct check_ctx *at)
+{
+	u32 slot = at->dev->slot_flags[at->conn->node_id];
+	const struct drbd_state_pd *pd = at->pd;
+
+	if (at->conn->async || !pd->marked || !disk_is_overwritten(at))
+		return false;
+	if (pd->bitmap_uuid &&
+	    !drbd_uuid_equal(pd->bitmap_uuid, at->dev->current_uuid))
+		return false;
+	return pd->new.disk != DRBD_D_INCONSISTENT &&
+	       slot & DRBD_MDF_PEER_DEVICE_SEEN &&
+	       !(slot & DRBD_MDF_PEER_OUTDATED);
+}
+
+/* Was our disk a mirror that was detached before it could resync this peer? */
+static bool detached_disk_has_more(const struct check_ctx *at)
+{
+	return at->dev->new.disk < DRBD_D_INCONSISTENT &&
+	       at->dev->md_flags & DRBD_MDF_SYNC_MIRROR &&
+	       at->dev->md_flags & DRBD_MDF_WAS_UP_TO_DATE &&
+	       at->conn->async && at->pd->marked &&
+	       at->pd->new.disk == DRBD_D_UP_TO_DATE;
+}
+
+/*
+ * A takeover with data that came with protocol A or B gives up the flushed
+ * writes that only a mirror has. Only a remote node may do that without force.
+ */
+static enum drbd_rv check_lagging_data(const struct check_ctx *at)
+{
+	int node;
+
+	if (!state_promotes(at->s) || at->flags & DRBD_CHG_FORCE_UP_TO_DATE ||
+	    data_bypasses_lag(at))
+		return DRBD_SS_SUCCESS;
+	if (mirror_has_more(at))
+		node = at->conn->node_id;
+	else if (detached_disk_has_more(at))
+		node = at->s->node_id;
+	else
+		return DRBD_SS_SUCCESS;
+	snprintf(at->why->text, DRBD_STATE_TEXT_SIZE,
+		 "the disk of node %d may have writes that the remote disk lacks",
+		 node);
+	return DRBD_SS_NO_UP_TO_DATE_DISK;
+}
+
 static bool disk_counts_less(enum drbd_disk old, enum drbd_disk new)
 {
 	return (old == DRBD_D_UP_TO_DATE && new != old) ||
@@ -438,8 +522,8 @@ static enum drbd_rv check_device(struct check_ctx *at)
 		check_single_negotiating,
 	};
 	static const check_fn pd_checks[] = {
-		check_peer_fenced, check_connected_outdate, check_verify,
-		check_repl_transition, check_full_sync_source,
+		check_lagging_data, check_peer_fenced, check_connected_outdate,
+		check_verify, check_repl_transition, check_full_sync_source,
 		check_peer_bitmap, check_owed_writes,
 	};
 	enum drbd_rv rv;

@@ -169,6 +169,10 @@ u32 drbd_md_device_flags(const struct drbd_state_vector *s, unsigned int d)
 			       md_is_remote_copy(s, d));
 	if (s->new.role == DRBD_ROLE_PRIMARY || drbd_state_peer_is_primary(s))
 		flags &= ~DRBD_MDF_OVERWRITTEN;
+	if (!(flags & DRBD_MDF_OVERWRITTEN))
+		flags &= ~DRBD_MDF_OVERWRITTEN_PRIMARY;
+	else if (dev->crashed_primary)
+		flags |= DRBD_MDF_OVERWRITTEN_PRIMARY;
 	flags = md_assign_flag(flags, DRBD_MDF_PRIMARY_LOST_QUORUM,
 			       dev->primary_lost_quorum);
 	return md_assign_flag(flags, DRBD_MDF_HAVE_QUORUM, dev->have_quorum);

@@ -39,6 +39,11 @@
  * that may lag. Its protocol C peers still have them.
  */
 #define DRBD_MDF_OVERWRITTEN		BIT(26)
+/*
+ * DRBD_MDF_OVERWRITTEN on the crashed Primary itself. Unlike a mirror, that
+ * cannot have been behind its sync source.
+ */
+#define DRBD_MDF_OVERWRITTEN_PRIMARY	BIT(27)
 
 /* Device flags of version 8 that are peer flags in version 9 */
 #define DRBD_MDF_V08_CONNECTED_IND	BIT(2)
