@@ -114,7 +114,7 @@ struct drbd_bitmap {
 struct drbd_exposed_uuid {
 	/* previous generations, newest first, to the last confirmed one */
 	u64 predecessors[DRBD_MAX_PREDECESSORS];
-	/* likewise, but also those whose writes have completed */
+	/* the UUIDs that our rotations replaced, newest first; never cleared */
 	u64 ancestors[DRBD_MAX_PREDECESSORS];
 	u64 released;	/* see drbd_exposed_release() */
 	u32 epoch;	/* first epoch of this generation */
