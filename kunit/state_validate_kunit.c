@@ -461,6 +461,8 @@ static const struct refusal refusals[] = {
 	  DETACHED "OFF0 md_flags=0x1000001", "role=Pri", 0, DRBD_SS_SUCCESS },
 	{ "lag: detached, the remote disk has moved on", 2, 1,
 	  DETACHED "OFF0 p1.peer_uuid=0x2000", "role=Pri", 0, DRBD_SS_SUCCESS },
+	{ "lag: detached, but a remote node itself", 2, 1,
+	  DETACHED "OFF0 md_flags=0x3000011", "role=Pri", 0, DRBD_SS_SUCCESS },
 	{ "lag: detached, with a second mirror", 2, 1,
 	  DETACHED, "role=Pri", 0, DRBD_SS_SUCCESS },
 	{ "open device: reader loses data", 1, 1, "open_cnt=1 disk=Diskless",

@@ -322,6 +322,7 @@ static bool detached_disk_has_more(const struct check_ctx *at)
 {
 	return at->dev->new.disk < DRBD_D_INCONSISTENT &&
 	       at->dev->md_flags & DRBD_MDF_SYNC_MIRROR &&
+	       !(at->dev->md_flags & DRBD_MDF_REMOTE_COPY) &&
 	       at->dev->md_flags & DRBD_MDF_WAS_UP_TO_DATE &&
 	       at->conn->async && at->pd->marked &&
 	       at->pd->new.disk == DRBD_D_UP_TO_DATE;
