@@ -52,7 +52,6 @@ def test_many_volumes(cluster, volumes):
     finish(lab, resource)
 
 
-@long
 def test_mixed_protocols(cluster):
     """Each peer has a protocol of its own, changed while it is connected."""
     lab, resource = bring_up(cluster, 4, disk=FAST)
