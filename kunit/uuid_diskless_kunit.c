@@ -627,8 +627,8 @@ static void diskless_attaching_peer_test(struct kunit *test)
 /* The detached disk has UUID B, which did not reach peer 1. */
 static void diskless_revert_test(struct kunit *test)
 {
-	const struct drbd_exposed_uuid unused = { .unused = C, .last_used = B };
-	const struct drbd_exposed_uuid used = { .last_used = B };
+	static const struct drbd_exposed_uuid unused = { .unused = C, .last_used = B };
+	static const struct drbd_exposed_uuid used = { .last_used = B };
 	const struct drbd_uuid_slot waits = { .confirmed = A };
 	const struct drbd_uuid_slot behind = { .uuid = A };
 	enum drbd_node_role role = DRBD_ROLE_PRIMARY;
