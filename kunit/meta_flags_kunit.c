@@ -194,6 +194,11 @@ static void flags_resync_origin_test(struct kunit *test)
 
 	expect_flag(test, &state, origin, KEEP);
 	expect_flag(test, &state, DRBD_MDF_OVERWRITTEN | DRBD_MDF_OVERWRITTEN_PRIMARY, KEEP);
+	KUNIT_EXPECT_FALSE(test, device_flags(origin, &state) & DRBD_MDF_OVERWRITTEN_PRIMARY);
+	state.crashed_primary = true;
+	KUNIT_EXPECT_FALSE(test, device_flags(0, &state) & DRBD_MDF_OVERWRITTEN_PRIMARY);
+	KUNIT_EXPECT_TRUE(test, device_flags(origin, &state) & DRBD_MDF_OVERWRITTEN_PRIMARY);
+	state.crashed_primary = false;
 	state.peer_primary = true;
 	expect_flag(test, &state, DRBD_MDF_OVERWRITTEN | DRBD_MDF_OVERWRITTEN_PRIMARY, CLEAR);
 	expect_flag(test, &state, origin, CLEAR);

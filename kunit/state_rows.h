@@ -122,7 +122,7 @@ static const struct rows_field rows_fields[] = {
 	ROWS_CONF("peer_uuid", 'P', 'Q', drbd_state_pd, current_uuid),
 	ROWS_CONF("bitmap_uuid", 'P', 'Q', drbd_state_pd, bitmap_uuid),
 	ROWS_CONF("oos_bits", 'P', 'Q', drbd_state_pd, oos_bits),
-	ROWS_CONF("marked", 'P', 'B', drbd_state_pd, marked),
+	ROWS_CONF("has_oos", 'P', 'B', drbd_state_pd, has_oos),
 	ROWS_CONF("peer_oos_bits", 'P', 'Q', drbd_state_pd, peer_oos_bits),
 	ROWS_CONF("bitmap", 'P', 'B', drbd_state_pd, bitmap),
 	ROWS_CONF("handshake_running", 'P', 'B', drbd_state_pd, handshake_running),

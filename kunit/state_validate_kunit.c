@@ -349,11 +349,11 @@ struct refusal {
 };
 
 /* Peer 0 is a mirror with marked blocks, and peer 1 a remote disk. */
-#define MIRROR_AWAY "OFF0 p0.marked=1 c1.async=1 "
+#define MIRROR_AWAY "OFF0 p0.has_oos=1 c1.async=1 "
 /* UpToDate, and DRBD_MDF_{REMOTE_COPY,OVERWRITTEN,OVERWRITTEN_PRIMARY} */
 #define OVERWRITTEN MIRROR_AWAY "md_flags=0xe000011 "
 /* was UpToDate, and DRBD_MDF_SYNC_MIRROR */
-#define DETACHED "disk=Diskless md_flags=0x1000011 c1.async=1 p1.marked=1 "
+#define DETACHED "disk=Diskless md_flags=0x1000011 c1.async=1 p1.has_oos=1 "
 
 static const struct refusal refusals[] = {
 	{ "two Primaries: the second peer", 2, 1, "c1.peer=Pri", "role=Pri", 0,
@@ -441,7 +441,7 @@ static const struct refusal refusals[] = {
 	{ "lag: a mirror has caught up with the remote disk", 2, 1,
 	  MIRROR_AWAY "md_flags=0x6000011", "role=Pri", 0, DRBD_SS_SUCCESS },
 	{ "lag: nothing marked", 2, 1,
-	  OVERWRITTEN "p0.marked=0", "role=Pri", 0, DRBD_SS_SUCCESS },
+	  OVERWRITTEN "p0.has_oos=0", "role=Pri", 0, DRBD_SS_SUCCESS },
 	{ "lag: no mirror", 2, 1,
 	  OVERWRITTEN "c0.async=1", "role=Pri", 0, DRBD_SS_SUCCESS },
 	{ "lag: the mirror never had a disk", 2, 1,
@@ -451,12 +451,12 @@ static const struct refusal refusals[] = {
 	{ "lag: the mirror was left behind", 2, 1,
 	  OVERWRITTEN "p0.bitmap_uuid=0x800", "role=Pri", 0, DRBD_SS_SUCCESS },
 	{ "lag: the mirror is our source", 2, 1,
-	  "md_flags=0xc000000 p0.marked=1 c1.async=1 disk=Inconsistent\n"
+	  "md_flags=0xc000000 p0.has_oos=1 c1.async=1 disk=Inconsistent\n"
 	  "p0.repl=SyncTarget", "role=Pri", 0, DRBD_SS_SUCCESS },
 	{ "lag: detached mirror", 2, 1,
 	  DETACHED "OFF0", "role=Pri", 0, DRBD_SS_NO_UP_TO_DATE_DISK },
 	{ "lag: detached after the resync", 2, 1,
-	  DETACHED "OFF0 p1.marked=0", "role=Pri", 0, DRBD_SS_SUCCESS },
+	  DETACHED "OFF0 p1.has_oos=0", "role=Pri", 0, DRBD_SS_SUCCESS },
 	{ "lag: detached beside a Primary", 2, 1,
 	  DETACHED "OFF0 md_flags=0x1000001", "role=Pri", 0, DRBD_SS_SUCCESS },
 	{ "lag: detached, the remote disk has moved on", 2, 1,

@@ -138,7 +138,7 @@ static void drbd_state_refresh_peer(struct drbd_states *st,
 	sp->bitmap_uuid = dev->uuids.slots[node].uuid;
 	sp->oos_bits = drbd_volume_out_of_sync(dev, node);
 	if (st->s.dev[d].old.disk >= DRBD_D_DETACHING)
-		sp->marked = sp->oos_bits;
+		sp->has_oos = sp->oos_bits;
 	if (sp->old.repl == DRBD_R_OFF || sp->old.disk != DRBD_D_INCONSISTENT)
 		sp->finishing = false;
 	sp->raised = dev->raised & drbd_node_mask(node) &&

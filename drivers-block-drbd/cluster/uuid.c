@@ -193,15 +193,22 @@ static noinline_for_stack u64 drbd_adopt_merged_uuid(struct drbd_device *dev)
 	return r.tell;
 }
 
+/* The successor of two UUIDs that cross, whichever of them came first */
+static u64 drbd_uuid_sum(u64 own, u64 received)
+{
+	return own + (received & ~DRBD_UUID_PRIMARY);
+}
+
 /*
- * Our UUID succeeds @uuid. If they have @crossed, a disk that has yet to get
- * ours may add @uuid to the previous one. It can fail with that sum.
+ * Ignore @uuid, as our current UUID succeeds it. If they have @crossed, a disk
+ * that still has our previous UUID may take the sum. Add that to the history
+ * too, in case that disk fails before it gets our current UUID.
  */
 static void drbd_keep_current_uuid(struct drbd_device *dev, u64 uuid,
 				   bool crossed)
 {
 	struct drbd_uuids *ids = &dev->uuids;
-	u64 sum = (uuid & ~DRBD_UUID_PRIMARY) + ids->previous[0];
+	u64 sum = drbd_uuid_sum(ids->previous[0], uuid);
 
 	if (crossed)
 		dev->md_dirty |= drbd_uuid_push_history(ids, sum);
@@ -232,8 +239,7 @@ static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 	behind = drbd_uuid_false_equals(&dev->uuids, &env, weak);
 	/*
 	 * Never share a UUID with a disk that has been left behind. If that
-	 * rules out @uuid, keep ours. If it rules out both, take their sum,
-	 * which is the same on all disks, whichever of the two came first.
+	 * rules out @uuid, keep ours. If it rules out both, take their sum.
 	 */
 	ours = drbd_uuid_left_by_one(pd, &env, weak, &theirs);
 	/*
@@ -246,7 +252,7 @@ static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 	if (behind)
 		next = get_random_u64();
 	else if (ours)
-		next = (uuid & ~DRBD_UUID_PRIMARY) + dev->uuids.current_uuid;
+		next = drbd_uuid_sum(dev->uuids.current_uuid, uuid);
 	if (drbd_uuid_overtaken(&dev->uuids, &env, uuid) ||
 	    drbd_new_uuid_succeeds(dev, weak)) {
 		drbd_keep_current_uuid(dev, uuid, ours);

@@ -269,17 +269,19 @@ static enum drbd_rv check_data_access(const struct check_ctx *at)
 }
 
 /* Would we read from a peer with protocol C, or from another generation? */
-static bool data_bypasses_lag(const struct check_ctx *at)
+static bool reads_from_current_peer(const struct check_ctx *at)
 {
 	unsigned int c;
 
+	if (at->dev->new.disk == DRBD_D_UP_TO_DATE)
+		return false;
 	for (c = 0; c < at->s->nconn; c++) {
 		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
 
 		if (pd->new.disk == DRBD_D_UP_TO_DATE &&
 		    (!at->s->conn[c].async ||
 		     !drbd_uuid_equal(pd->current_uuid, at->dev->current_uuid)))
-			return at->dev->new.disk != DRBD_D_UP_TO_DATE;
+			return true;
 	}
 	return false;
 }
@@ -307,7 +309,7 @@ static bool mirror_has_more(const struct check_ctx *at)
 	u32 slot = at->dev->slot_flags[at->conn->node_id];
 	const struct drbd_state_pd *pd = at->pd;
 
-	if (at->conn->async || !pd->marked || !disk_is_overwritten(at))
+	if (at->conn->async || !pd->has_oos || !disk_is_overwritten(at))
 		return false;
 	if (pd->bitmap_uuid &&
 	    !drbd_uuid_equal(pd->bitmap_uuid, at->dev->current_uuid))
@@ -324,7 +326,7 @@ static bool detached_disk_has_more(const struct check_ctx *at)
 	       at->dev->md_flags & DRBD_MDF_SYNC_MIRROR &&
 	       !(at->dev->md_flags & DRBD_MDF_REMOTE_COPY) &&
 	       at->dev->md_flags & DRBD_MDF_WAS_UP_TO_DATE &&
-	       at->conn->async && at->pd->marked &&
+	       at->conn->async && at->pd->has_oos &&
 	       at->pd->new.disk == DRBD_D_UP_TO_DATE;
 }
 
@@ -337,7 +339,7 @@ static enum drbd_rv check_lagging_data(const struct check_ctx *at)
 	int node;
 
 	if (!state_promotes(at->s) || at->flags & DRBD_CHG_FORCE_UP_TO_DATE ||
-	    data_bypasses_lag(at))
+	    reads_from_current_peer(at))
 		return DRBD_SS_SUCCESS;
 	if (mirror_has_more(at))
 		node = at->conn->node_id;

@@ -238,7 +238,7 @@ struct drbd_state_pd {
 	/* mask of the Primaries on our side when we last saw this disk */
 	u32 primaries;
 	bool bitmap;		/* the peer may have a disk ("bitmap yes") */
-	bool marked;		/* @oos_bits != 0; frozen while diskless */
+	bool has_oos;		/* @oos_bits != 0; kept after a detach */
 	bool disk_seen;		/* met with a disk since we lost ours */
 	/* we have sent our UUIDs and state for a connect that is undecided */
 	bool handshake_running;
