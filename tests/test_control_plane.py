@@ -79,7 +79,7 @@ def start_fresh(resource, diskful=None):
 
 def bring_up(cluster, nodes=3, *, net=None, options=None, disk=None, handlers=None, **kwargs):
     """A resource with fresh metadata on all nodes, Established everywhere."""
-    made = {k: kwargs.pop(k) for k in ("volumes", "family", "protocol") if k in kwargs}
+    made = {k: kwargs.pop(k) for k in ("volumes", "family", "links", "protocol") if k in kwargs}
     lab = cluster(nodes, engine="9", **{"disks": DISKS, **kwargs})
     resource = Resource(lab, options={"options": {"auto-promote": "no", **(options or {})},
                                       "net": {**NET, **(net or {})},

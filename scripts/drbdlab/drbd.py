@@ -4,6 +4,7 @@ Everything here talks to the machines through Debian's unmodified drbd-utils.
 """
 
 import hashlib
+import itertools
 import json
 import os
 import re
@@ -26,17 +27,18 @@ class Resource:
     volumes        list of (device minor, backing device) or of (minor, backing device, meta-disk)
     options        section name -> {option: value}, e.g. {"net": {"protocol": "C"}}
     diskless       members that are configured without backing devices
+    links          (node number, node number), the lower one first -> net options of that connection alone
     protocol       newest version of the wire protocol that the DRBD 9 engine offers; PROTOCOL in the
                    environment sets it for all scenarios
     """
 
     def __init__(self, cluster, name="r0", volumes=((0, "/dev/vda"),), port=7000, options=None,
-                 nodes=None, family=4, diskless=(), protocol=None):
+                 nodes=None, family=4, diskless=(), links=None, protocol=None):
         self.cluster, self.name, self.port = cluster, name, port
         self.volumes = [(*v, "internal") if len(v) == 2 else tuple(v) for v in volumes]
         self.options = options or {}
         self.members = list(cluster.nodes if nodes is None else nodes)
-        self.family, self.diskless = family, list(diskless)
+        self.family, self.diskless, self.links = family, list(diskless), links or {}
         self.protocol = protocol or os.environ.get("PROTOCOL")
 
     @property
@@ -63,7 +65,11 @@ class Resource:
                 out.append(f"    volume {number} {{ device /dev/drbd{minor} minor {minor}; {backing} }}")
             out.append(f"    address {address};")
             out.append("  }")
-        if not old:
+        if self.links:
+            for a, b in itertools.combinations(self.members, 2):
+                net = "".join(f"{key} {value}; " for key, value in self.links.get((a.number, b.number), {}).items())
+                out.append(f"  connection {{ host {a.name}; host {b.name}; net {{ {net}}} }}")
+        elif not old:
             hosts = " ".join(node.name for node in self.members)
             out.append(f"  connection-mesh {{ hosts {hosts}; }}")
         out.append("}")
