@@ -17,7 +17,7 @@ static bool types[PACKET_TYPES];
 static int bursts;
 
 /* The last values between two nodes, by the name of the field. They make a forged packet refer to what is going on. */
-static u64 recent[DRBD_NODES][DRBD_NODES][256];
+static u64 (*recent)[DRBD_NODES][256];
 static struct { u32 len; u8 data[512]; } tails[PACKET_TYPES];
 
 /* If all types were mutated alike, a connection would seldom get as far as the rare ones. */
@@ -35,6 +35,8 @@ static u64 *recent_value(int a, int b, const struct drbd_wire_field *f)
 {
 	u32 hash = 0;
 
+	/* Static variables are saved and restored for every schedule, and these are 2 MiB. */
+	recent = recent ?: calloc(DRBD_NODES, sizeof(*recent));
 	for (const char *c = f->name; *c; c++)
 		hash = hash * 37 + *c;
 	return &recent[min(a, b)][max(a, b)][hash % ARRAY_SIZE(recent[0][0])];

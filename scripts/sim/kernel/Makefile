@@ -23,7 +23,7 @@ DRIVER_FILES := $(filter-out $(LEFT_OUT),$(patsubst $(DRIVER)/%,%,$(wildcard $(D
 OBJECTS := $(sort $(DRIVER_FILES:%.c=$(OUT)/driver/%.o) $(BORROWED_CODE:%=$(OUT)/borrowed/%.o) \
 	$(patsubst $(SIM)/%.c,$(OUT)/%.o,$(wildcard $(SIM)/kernel/*.c $(SIM)/cluster.d/*.c)))
 
-FLAGS_fast := -O1
+FLAGS_fast := -O2 -fno-optimize-sibling-calls -mstringop-strategy=libcall
 FLAGS_checked := -O1 -fsanitize=address,bool,bounds,builtin,enum,integer-divide-by-zero,shift
 FLAGS_coverage := -Og
 CC := gcc -std=gnu23 -g1 -pipe -fno-pie -fno-omit-frame-pointer -fno-strict-aliasing -fno-strict-overflow -funsigned-char \
@@ -88,14 +88,8 @@ $(OUT)/driver/%.o: $(DRIVER)/%.c $(OUT)/driver.h.gch
 $(OUT)/borrowed/%.o: $(OUT)/other.h.gch $(SIM)/kernel/blk.h
 	$(CC) $(KERNEL_C) -include kernel.h -c -o $@ $(@:.o=.c)
 
-# These take much of the time, and seldom change. A precompiled header cannot be used with other options.
-WITH_HEADER := -include $(OUT)/other.h
-ifeq ($(FLAVOR),fast)
-$(patsubst %,$(OUT)/kernel/%.o,bio lib lockdep locks memory process sched workqueue): \
-	WITH_HEADER := -O2 -fno-optimize-sibling-calls -mstringop-strategy=libcall -include kernel.h
-endif
 $(OUT)/%.o: $(SIM)/%.c $(OUT)/other.h.gch
 	mkdir -p $(@D)
-	$(CC) $(WITH_HEADER) -MMD -MP -c -o $@ $<
+	$(CC) -include $(OUT)/other.h -MMD -MP -c -o $@ $<
 
 -include $(OBJECTS:.o=.d)
