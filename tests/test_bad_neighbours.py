@@ -83,7 +83,7 @@ def test_state_changes_without_memory(cluster):
         peer.run("drbdadm connect r0")
         in_sync(lab, resource)
         assert int(node.sh(f"cat {FAILSLAB}/times")) < 1000000 - 20, "the allocations are of another size"
-    with no_memory(node, ["kmalloc-256", "kmalloc-512", "kmalloc-1k", "kmalloc-2k"]):
+    with no_memory(node, ["kmalloc-256", "kmalloc-512", "kmalloc-1k", "kmalloc-2k", "kmalloc-4k", "kmalloc-8k"]):
         assert "exists -" in node.sh("drbdsetup events2 --now"), "a dump takes atomic memory"
     assert_identical(resource)
     finish(lab, resource)

@@ -57,3 +57,17 @@ use_lab_kernel() {
 	# KASAN would slow down the whole kernel and its build: it watches only the driver. Make expands this for each object.
 	KBUILD+=("KASAN_SANITIZE=\$(if \$(filter $DRIVER/%,\$(filter-out $DRIVER/tests/%,\$@)),y,n)")
 }
+
+# build_lab_modules SOURCE OBJECTS MODULES: build the driver in SOURCE as an external module for the kernel "uml".
+# MODULES becomes a value for LAB_MODULES.
+build_lab_modules() {
+	local source=$1 objects=$2 modules=$3 release
+	use_lab_kernel uml
+	release=$(<"$OUT/include/config/kernel.release")
+	SRC=$TREE kmake M="$source" MO="$objects" CONFIG_DRBD_ENGINE_9=y CONFIG_DRBD_KUNIT_TEST= CONFIG_DRBD_TRANSPORT_KUNIT_TEST= modules
+	rm -rf "$modules"
+	cp -a "$BUILD/modules/uml-9" "$modules"
+	rm -r "$modules/lib/modules/$release/kernel/$DRIVER"/*
+	(cd "$objects" && sed 's/\.o$/.ko/' modules.order | xargs cp -t "$modules/lib/modules/$release/kernel/$DRIVER")
+	depmod -b "$modules" "$release"
+}

@@ -11,22 +11,26 @@ A mutant is a paragraph:
 "in", "-" and "+" may be repeated. "run" gives arguments that make the fault likelier to show.
 For a fault that schedules drawn at random meet too rarely, "case NAME" names one of the file cases instead, or lines that
 begin with "steps" give one. "seed N" is tried before the search begins; --remember writes these lines.
+For a fault that the simulation does not link or cannot observe, "scenario test_name[parameters]" names one of tests/.
 """
 import argparse
 import concurrent.futures
 import dataclasses
 import functools
 import math
+import os
 import pathlib
 import re
 import shutil
 import subprocess
 import sys
+import threading
 
 HERE = pathlib.Path(__file__).resolve().parent
 TIMINGS = 10
 BATCH = 500
 CHANCE = 0.005
+MODULE_BUILD = threading.Lock()
 
 
 class Unfit(Exception):
@@ -48,6 +52,7 @@ class Mutant:
     arguments: list
     drawn: bool = True
     seed: int = 0
+    scenario: str = ""
 
 
 def parse_mutant(group, paragraph):
@@ -70,6 +75,8 @@ def parse_mutant(group, paragraph):
         elif word == "case":
             mutant.arguments += ["--cases", HERE / "cases", "--case", text]
             mutant.drawn = False
+        elif word == "scenario":
+            mutant.scenario = text
         elif word == "steps":
             mutant.drawn = False
             steps.append(text)
@@ -188,6 +195,53 @@ def hunt(mutant, program):
     return False, f"SURVIVES {count} schedules, see {program}: {mutant.title}"
 
 
+def pytest(*arguments, **environment):
+    return subprocess.run([sys.executable, "-B", "-m", "pytest", "-p", "no:cacheprovider", "-q", "--tb=short", *arguments],
+                          cwd=HERE.parent.parent, env=os.environ | environment, capture_output=True, text=True)
+
+
+@functools.cache
+def scenarios():
+    """{name: what pytest takes for it}"""
+    return {line.split("::")[1]: line for line in pytest("--collect-only", "tests").stdout.splitlines() if "::" in line}
+
+
+def build_modules(changed, modules):
+    """All builds share one copy of the driver, so that only what differs is compiled."""
+    copy = options.objects / "source"
+    with MODULE_BUILD:
+        for path in filter(pathlib.Path.is_file, options.driver.rglob("*")):
+            name = path.relative_to(options.driver)
+            text = changed.get(name) or path.read_text()
+            if not (copy / name).exists() or (copy / name).read_text() != text:
+                (copy / name).parent.mkdir(parents=True, exist_ok=True)
+                (copy / name).write_text(text)
+        modules.parent.mkdir(parents=True, exist_ok=True)
+        make = subprocess.run(["bash", "-c", '. "$0/common.sh"; . "$0/lib/kbuild.sh"; build_lab_modules "$@"', HERE.parent,
+                               copy, options.objects / "objects", modules],
+                              env=os.environ | {"KCFLAGS": "-w"}, capture_output=True, text=True)
+    if make.returncode:
+        raise Unfit(next((line for line in make.stderr.splitlines() if "error" in line), make.stderr))
+
+
+def scenario_failure(name, changed, directory):
+    """Why the scenario fails with these files, or None."""
+    build_modules(changed, directory / "modules")
+    run = pytest(scenarios()[name], LAB_MODULES=str(directory / "modules"), PATIENCE=os.environ.get("PATIENCE", "60"))
+    (directory / "pytest.log").write_text(run.stdout + run.stderr)
+    if run.returncode not in (0, 1):
+        raise Unfit(f"pytest ends with status {run.returncode}, see {directory}/pytest.log")
+    return (re.findall(r"^E +(.{1,100})", run.stdout, re.M) or ["fails"])[0] if run.returncode else None
+
+
+def try_scenario(mutant, directory):
+    if not (failure := scenario_failure(mutant.scenario, apply(mutant), directory)):
+        return False, f"SURVIVES {mutant.scenario}: {mutant.title}"
+    if scenario_failure(mutant.scenario, {}, directory):
+        return False, f"{mutant.scenario} FAILS WITHOUT IT, see {directory}/pytest.log"
+    return True, f"{mutant.scenario}: {failure}"
+
+
 def remember(mutant):
     group, name = mutant.name.split("/")
     path = HERE / "mutants.d" / group
@@ -199,10 +253,12 @@ def examine(mutant):
     """(whether all is well, a verdict)"""
     directory = options.objects / "mutants" / mutant.name
     try:
+        if mutant.scenario and mutant.scenario not in scenarios():
+            raise Unfit(f"there is no scenario {mutant.scenario}")
         if options.apply_only:
             apply(mutant)
             return True, None
-        found, verdict = hunt(mutant, build(mutant, directory))
+        found, verdict = try_scenario(mutant, directory) if mutant.scenario else hunt(mutant, build(mutant, directory))
     except Unfit as reason:
         return False, f"DOES NOT FIT: {reason}"
     if found:
@@ -212,8 +268,9 @@ def examine(mutant):
 
 def main():
     mutants = [mutant for mutant in read_mutants() if any(part in mutant.name for part in options.patterns or [""])]
+    mutants = [mutant for mutant in mutants if options.apply_only or bool(mutant.scenario) == options.scenarios]
     if not mutants:
-        sys.exit("no mutant has such a name")
+        sys.exit("no mutant has such a name; those that name a scenario run with --scenarios, and only those")
     bad = 0
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
         for mutant, (good, verdict) in zip(mutants, pool.map(examine, mutants)):
@@ -235,6 +292,7 @@ parser.add_argument("--schedules", type=int, default=5000)
 parser.add_argument("--ignore")
 parser.add_argument("--remember", action="store_true")
 parser.add_argument("--apply-only", action="store_true")
+parser.add_argument("--scenarios", action="store_true")
 parser.add_argument("patterns", nargs="*")
 options = parser.parse_args()
 main()

@@ -37,6 +37,7 @@ struct pipe {
 	bool ended, eof;
 	u32 role_tid, role_asked, role;	/* of the sender's last PREPARE for a role, and of its last such COMMIT */
 	u64 flush, flush_before;	/* the last flush sequence, and that before the last P_ENABLE_REPLICATION */
+	u32 connecting, bitmap_sent;	/* volumes whose last P_STATE was of a handshake; that are in a bitmap exchange */
 	struct sim_event event;
 };
 
@@ -408,6 +409,30 @@ static void packet_check_uuids(struct pipe *p, const struct drbd_wire_header *he
 		from->misleading += body.uuids.node_mask & BIT(to->id) && to->view.vol[head->vnr].disk == DRBD_D_UP_TO_DATE;
 }
 
+/* DRBD 9.3 needs the state before the bitmap, and may go StandAlone if WFBitMapT follows that (resync.md 5.10). */
+static void packet_check_bitmap(struct pipe *p, const struct drbd_wire_header *head, const u8 *at, const u8 *end)
+{
+	struct node *from = p->from->life->node;
+	struct drbd_wire_error err;
+	struct drbd_wire_state s;
+	u32 vol;
+
+	if (wire_link.version <= DRBD_PROTO_84_MAX || head->vnr < 0 || head->vnr >= VOLUMES)
+		return;
+	vol = BIT(head->vnr);
+	if (head->number == DRBD_P_BITMAP || head->number == DRBD_P_COMPRESSED_BITMAP) {
+		from->misleading += !!(p->connecting & vol);
+		p->bitmap_sent |= vol;
+	}
+	if (head->number != DRBD_P_STATE || end - at < sizeof(u32) ||
+	    drbd_wire_state_decode(get_unaligned_be32(at), wire_link.version, &s, &err))
+		return;
+	from->misleading += s.conn == DRBD_R_WF_BITMAP_T && p->bitmap_sent & vol;
+	p->connecting = s.conn <= DRBD_R_OFF ? p->connecting | vol : p->connecting & ~vol;
+	if (s.conn != DRBD_R_WF_BITMAP_S && s.conn != DRBD_R_WF_BITMAP_T)
+		p->bitmap_sent &= ~vol;
+}
+
 /* A flush round covers a P_ENABLE_REPLICATION only if its number has not been sent before that packet. */
 static void packet_check_flush(struct pipe *p, const struct drbd_wire_header *head, const u8 *at, const u8 *end)
 {
@@ -479,6 +504,7 @@ static int chunk_inspect(struct pipe *p, struct chunk *c)
 			judge_received(p->to->life, p->to->peer, max(head.vnr, 0), get_unaligned_be64(c->data + at + size));
 		packet_check_role(p, &head, c->data + at + size, end);
 		packet_check_uuids(p, &head, c->data + at + size, end);
+		packet_check_bitmap(p, &head, c->data + at + size, end);
 		packet_check_flush(p, &head, c->data + at + size, end);
 		hostile = world.hostile && size == DRBD_WIRE_MAX_HEADER;
 		c->mutated = hostile ? hostile_mutate(&wire_link, p->to->peer, p->from->peer, c->data, c->len) : 0;

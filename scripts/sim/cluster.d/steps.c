@@ -303,7 +303,7 @@ static void do_expect(struct step *s)
 	if (flag(s, "steady") && s->node->stale_roles)
 		why = UNREST("not as expected: an old role was sent", "n%d", s->node->id);
 	if (flag(s, "compatible") && s->node->misleading)
-		why = UNREST("not as expected: UUIDs that mislead DRBD 9.3", "n%d", s->node->id);
+		why = UNREST("not as expected: packets that mislead DRBD 9.3", "n%d", s->node->id);
 	if (flag(s, "ordered") && s->node->early_flushes)
 		why = UNREST("not as expected: a flush round was requested too early", "n%d", s->node->id);
 	if (flag(s, "answered") && s->node->cancels)
@@ -313,6 +313,25 @@ static void do_expect(struct step *s)
 }
 
 /* The first such step only takes the measure. */
+static void do_size(struct step *s)
+{
+	struct gendisk *disk = s->node->life ? sim_minor_disk(minor_of(s->node->life, 0)) : NULL;
+	u64 kib = disk ? get_capacity(disk) / 2 : 0;
+
+	if (kib != s->number[0])
+		failure("not as expected: another size", "n%d has %llu KiB (%s)", s->node->id, kib, s->text);
+}
+
+static void do_same_uuid(struct step *s)
+{
+	u64 uuid = no_disk(s->node, 0) ? 0 : disk_current_uuid(s->node, 0);
+	static u64 before;
+
+	before = before ?: uuid;
+	if (uuid != before)
+		failure("not as expected: a new UUID", "n%d has %016llX instead of %016llX", s->node->id, uuid, before);
+}
+
 static void do_memory(struct step *s)
 {
 	static size_t before;
@@ -691,7 +710,7 @@ static void do_verify(struct life *life, struct step *s)
 
 static void do_resize(struct life *life, struct step *s)
 {
-	struct drbd_resize_parms parms = { .no_resync = flag(s, "clean") };
+	struct drbd_resize_parms parms = { .no_resync = flag(s, "clean"), .force = flag(s, "assume") };
 
 	/* Internal metadata leaves its remains in the new area. */
 	for_each_member(n)
@@ -1064,12 +1083,14 @@ static const struct verb verbs[] = {
 	  "synced: no disk is Inconsistent; uptodate: all are UpToDate; stale: volume 0 is not; diskless: volume 0 is; full: not partial; "
 	  "mirrored: takes volume 0 of all peers for UpToDate; partial: has received less than the size of volume 0; once: at most a quarter more than that; "
 	  "marked: has bits in volume 0; unmarked: has none; alg: verify-alg is unchanged; steady: no P_STATE has contradicted the role of its last COMMIT; "
-	  "compatible: has sent no UUIDs that only this driver would understand; "
+	  "compatible: has sent no UUIDs, and no order of states and bitmaps, that only this driver would understand; "
 	  "ordered: no flush round has overtaken its P_ENABLE_REPLICATION; prompt: no request has taken more than 300 ms; "
 	  "answered: has cancelled no resync or verify request; "
 	  "serial: neither fence-peer nor before-resync-target has overtaken its opposite; "
 	  "unbroken: no node has lost an established connection, except by an orderly disconnect", do_expect },
 	{ "memory", "#", "fail if all nodes together have allocated more than so many KiB since the first such step", do_memory },
+	{ "size", "n#", "fail unless volume 0 has so many KiB there", do_size },
+	{ "same-uuid", "n", "fail if the current UUID on its disk of volume 0 differs from that at the first such step", do_same_uuid },
 	{ "read", "v##", "sector and count; all requests go to each Primary, and are not waited for", do_io },
 	{ "write", "v## [fua] [preflush]", "", do_io },
 	{ "zero", "v##", "", do_io },
@@ -1114,7 +1135,7 @@ static const struct verb verbs[] = {
 	{ "set", "Nww", "change an option", .command = do_set },
 	{ "grow", "v#", "all backing disks, by KiB", do_grow },
 	{ "grow-but", "nv#", "all but that of this node; the next grow, also by 0, makes up for it", do_grow },
-	{ "resize", "Nv [clean]", "", .command = do_resize },
+	{ "resize", "Nv [clean] [assume]", "assume: --assume-peer-has-space", .command = do_resize },
 	{ "shrink", "Nv#", "resize to so many KiB; no write may have completed beyond that", .command = do_shrink },
 	{ "kill", "N", "all commands that run there", do_kill },
 	{ "crash", "N", "power off", do_crash },
