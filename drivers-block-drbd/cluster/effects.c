@@ -573,6 +573,8 @@ static void drbd_state_effect_atomic(struct drbd_states *st,
 		drbd_transport_abort(conn->transport);
 		/* The receiver may be waiting before it cleans up. */
 		wake_up_all(&conn->wait);
+		if (drbd_incoming_holds_reserve(conn))
+			drbd_incoming_kick(conn);
 		break;
 	case DRBD_DO_TWOPC_LOST:
 		if (conn) {

@@ -252,6 +252,34 @@ static bool drbd_barrier_ack_due(struct drbd_incoming *in)
 	       !drbd_incoming_epoch(in, in->first)->active;
 }
 
+/* Does a write that is not yet submitted have pages of the reserve? */
+bool drbd_incoming_holds_reserve(struct drbd_connection *conn)
+{
+	struct drbd_peer_req *req;
+
+	lockdep_assert_held(&conn->res->st.lock);
+
+	list_for_each_entry(req, &conn->in.order, order) {
+		if (req->stage < DRBD_PEER_REQ_SUBMITTED && req->bio &&
+		    drbd_payload_from_reserve(req->bio))
+			return true;
+	}
+	return false;
+}
+
+static void drbd_peer_writes_release(struct drbd_connection *conn);
+
+/*
+ * The receiver cannot clean up a lost connection while it waits for the payload
+ * reserve. The writes that hold it may in turn wait for the activity log, where
+ * no P_PEER_ACK makes room any more. So do that part of the cleanup here.
+ */
+static void drbd_incoming_make_room(struct drbd_connection *conn)
+{
+	if (!drbd_incoming_connected(conn) && drbd_incoming_holds_reserve(conn))
+		drbd_peer_writes_release(conn);
+}
+
 /* Submit the plugged bios now; blk_flush_plug() is not available to modules. */
 static void drbd_flush_plug(void)
 {
@@ -284,6 +312,7 @@ static void drbd_incoming_run_and_unlock(struct drbd_connection *conn,
 		if (!ack)
 			timer_reduce(&in->ack_timer, jiffies + 1);
 	}
+	drbd_incoming_make_room(conn);
 	list_splice_init(&in->ready, &ready);
 	spin_unlock_irq(&conn->res->st.lock);
 
@@ -502,6 +531,7 @@ static bool drbd_acks_collect(struct drbd_connection *conn,
 			     in->al_full || drbd_epoch_flush_early(conn)))
 				drbd_incoming_kick(conn);
 		} else if (!drbd_acks_add_stable(conn, connected)) {
+			drbd_incoming_make_room(conn);
 			return false;
 		}
 	}
@@ -927,16 +957,14 @@ int drbd_got_peer_ack(struct drbd_connection *conn, u32 number, int volume,
 	return rv;
 }
 
-/*
- * The connection is lost: release the writes that wait for a peer ack. Returns
- * true if no write is left.
- */
-static bool drbd_peer_writes_release(struct drbd_connection *conn)
+/* The connection is lost: release the writes that wait for a peer ack. */
+static void drbd_peer_writes_release(struct drbd_connection *conn)
 {
 	struct drbd_peer_req *req, *next;
 	struct drbd_plan_cache cache = {};
 
-	guard(spinlock_irq)(&conn->res->st.lock);
+	lockdep_assert_held(&conn->res->st.lock);
+
 	list_for_each_entry_safe(req, next, &conn->in.order, order) {
 		if (req->stage != DRBD_PEER_REQ_WAIT_PEER_ACK)
 			continue;
@@ -947,6 +975,12 @@ static bool drbd_peer_writes_release(struct drbd_connection *conn)
 		drbd_peer_req_update_bitmap(req, false, 0, &cache);
 		drbd_peer_req_free(req);
 	}
+}
+
+static bool drbd_peer_writes_drained(struct drbd_connection *conn)
+{
+	guard(spinlock_irq)(&conn->res->st.lock);
+	drbd_peer_writes_release(conn);
 	return !conn->in.writes;
 }
 
@@ -960,7 +994,7 @@ void drbd_incoming_drain(struct drbd_connection *conn)
 	wait_queue_head_t *wait = &conn->res->st.wait;
 
 	drbd_incoming_kick(conn);
-	wait_event(*wait, drbd_peer_writes_release(conn));
+	wait_event(*wait, drbd_peer_writes_drained(conn));
 	/* No P_BARRIER will end the last epoch. */
 	drbd_epoch_end(conn, 0, false);
 	wait_event(*wait, READ_ONCE(in->first) == in->last);

@@ -468,6 +468,7 @@ void drbd_incoming_commit(struct drbd_connection *conn);
 int drbd_incoming_settle(struct drbd_connection *conn);
 int drbd_incoming_order_packet(struct drbd_connection *conn, u32 number);
 int drbd_incoming_confirm(struct drbd_connection *conn);
+bool drbd_incoming_holds_reserve(struct drbd_connection *conn);
 void drbd_incoming_drain(struct drbd_connection *conn);
 int drbd_got_barrier(struct drbd_connection *conn, u32 nr);
 void drbd_acks_add(struct drbd_peer_req *req, u32 number);
