@@ -48,6 +48,8 @@ struct md_state {
 	bool crashed_primary;
 	bool lost_quorum;
 	bool have_quorum;
+	bool quorum_on;
+	bool going_down;
 	bool v08;
 	bool unlogged_writes;
 	bool other_writes;	/* to another volume */
@@ -56,7 +58,9 @@ struct md_state {
 static u32 device_flags(u32 flags, const struct md_state *state)
 {
 	struct drbd_state_conn conn = {
-		.new = { DRBD_C_CONNECTED, state->peer_primary ? PRI : SEC },
+		.new.cstate = DRBD_C_CONNECTED,
+		.new.peer_role = state->peer_primary ? PRI : SEC,
+		.new.allow_remote_read = true,
 		.old.peer_role = state->peer_was_primary ? PRI : SEC,
 		.async = state->async,
 	};
@@ -68,17 +72,20 @@ static u32 device_flags(u32 flags, const struct md_state *state)
 		.new = {
 			.disk = state->disk,
 			.have_quorum = state->have_quorum,
+			.quorum = state->have_quorum,
 			.primary_lost_quorum = state->lost_quorum,
 			.crashed_primary = state->crashed_primary,
 			.forced_detach = !state->graceful_detach,
 		},
 		.md_flags = flags,
 		.md_v08 = state->v08,
+		.going_down = state->going_down,
 		.unlogged_writes = state->unlogged_writes,
 	};
 	struct drbd_state_vector s = {
 		.nconn = 1, .ndev = 1, .conn = &conn, .dev = &dev, .pd = &pd,
 		.new.role = state->role, .peer_requests = state->peer_request,
+		.quorum_on = state->quorum_on,
 		.own_writes = state->unlogged_writes || state->other_writes,
 	};
 
@@ -185,6 +192,31 @@ static void flags_outdated_mirror_test(struct kunit *test)
 	state.peer_primary = false;
 	state.disk = DRBD_D_UP_TO_DATE;
 	expect_flag(test, &state, DRBD_MDF_SYNC_MIRROR, CLEAR);
+}
+
+static void flags_detached_voter_test(struct kunit *test)
+{
+	struct md_state state = { DRBD_D_DETACHING, SEC, .graceful_detach = true };
+	u32 flag = DRBD_MDF_DETACHED_VOTER;
+
+	expect_flag(test, &state, flag, KEEP);
+	state.quorum_on = true;
+	expect_flag(test, &state, flag, SET);
+	state.going_down = true;
+	expect_flag(test, &state, flag, KEEP);
+	state.graceful_detach = false;
+	expect_flag(test, &state, flag, SET);
+	state.disk = DRBD_D_FAILED;
+	expect_flag(test, &state, flag, SET);
+
+	state.disk = DRBD_D_UP_TO_DATE;
+	expect_flag(test, &state, flag, KEEP);
+	state.have_quorum = true;
+	expect_flag(test, &state, flag, CLEAR);
+	state.disk = DRBD_D_OUTDATED;
+	expect_flag(test, &state, flag, KEEP);
+	state.peer_up_to_date = true;
+	expect_flag(test, &state, flag, CLEAR);
 }
 
 static void flags_resync_origin_test(struct kunit *test)
@@ -451,6 +483,7 @@ static struct kunit_case flags_cases[] = {
 	KUNIT_CASE(flags_crashed_primary_test),
 	KUNIT_CASE(flags_detach_without_log_test),
 	KUNIT_CASE(flags_outdated_mirror_test),
+	KUNIT_CASE(flags_detached_voter_test),
 	KUNIT_CASE(flags_resync_origin_test),
 	KUNIT_CASE(flags_two_primaries_test),
 	KUNIT_CASE(flags_quorum_test),

@@ -786,7 +786,7 @@ static noinline_for_stack u64 drbd_attach_newer_peers(struct drbd_device *dev)
 	return newer;
 }
 
-/* Does the peer lack quorum, and the data that this Secondary exposes? */
+/* Does the peer lack quorum, and maybe data that we have voted for? */
 static noinline_for_stack bool
 drbd_peer_is_outvoted(struct drbd_connection *conn, struct drbd_device *dev)
 {
@@ -798,8 +798,11 @@ drbd_peer_is_outvoted(struct drbd_connection *conn, struct drbd_device *dev)
 	pd = drbd_device_peer(dev, conn->node_id);
 	sp = pd ? drbd_pd_state(pd) : NULL;
 	if (!sp || dev->res->st.s.old.role != DRBD_ROLE_SECONDARY ||
-	    sp->old.repl == DRBD_R_OFF || pd->state.quorum ||
-	    pd->state.disk < DRBD_D_INCONSISTENT)
+	    sp->old.repl == DRBD_R_OFF || pd->state.quorum)
+		return false;
+	if (drbd_vote_is_uninformed(pd))
+		return true;
+	if (pd->state.disk < DRBD_D_INCONSISTENT)
 		return false;
 	if (pd->state.disk == DRBD_D_UP_TO_DATE)
 		return sp->old.disk == DRBD_D_CONSISTENT;
@@ -820,7 +823,7 @@ static void drbd_attach_drop_outvoted(struct drbd_device *dev)
 	drbd_for_each_connection(dev->res, conn) {
 		if (!drbd_peer_is_outvoted(conn, dev))
 			continue;
-		drbd_warn(conn, "peer has old data and no quorum; reconnecting\n");
+		drbd_warn(conn, "peer may be stale and has no quorum; reconnecting\n");
 		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
 	}
 }
@@ -1186,8 +1189,10 @@ static void drbd_detach_modify(struct drbd_resource *res,
 	struct drbd_device *dev = own->arg;
 	int d = drbd_states_dev(&res->st, dev->volume);
 
-	if (d >= 0)
-		res->st.s.dev[d].new.disk = DRBD_D_DETACHING;
+	if (d < 0)
+		return;
+	res->st.s.dev[d].new.disk = DRBD_D_DETACHING;
+	res->st.s.dev[d].going_down = res->going_down;
 }
 
 static int drbd_detach_forced(struct drbd_device *dev, struct drbd_cmd *cmd)

@@ -307,6 +307,7 @@ bool drbd_handshake_is_dry_run(const struct drbd_connection *conn);
 bool drbd_has_second_primary(const struct drbd_connection *conn);
 void drbd_handshake_compare(struct drbd_peer_device *pd, bool attach,
 			    struct drbd_handshake_result *r);
+bool drbd_vote_is_uninformed(struct drbd_peer_device *pd);
 bool drbd_compare_waits(struct drbd_peer_device *pd, enum drbd_disk disk);
 bool drbd_handshake_refuses_attach(struct drbd_peer_device *pd);
 enum drbd_strategy drbd_handshake_strategy(struct drbd_peer_device *pd,

@@ -386,6 +386,58 @@ static bool drbd_rivals_mirror(struct drbd_peer_device *pd)
 }
 
 /*
+ * Have handshakes, even refused ones, shown us all other disks? For a detached
+ * @pd, a proven UUID will do. Without one, it would count our vote by itself.
+ */
+static bool drbd_other_disks_seen(struct drbd_peer_device *pd)
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		struct drbd_peer_device *other = drbd_device_peer(pd->dev, n);
+		struct drbd_state_pd *sp = other ? drbd_pd_state(other) : NULL;
+
+		if (!sp || !sp->bitmap)
+			continue;
+		if (!other->uuids.current_uuid ||
+		    (other != pd && other->state.disk < DRBD_D_INCONSISTENT))
+			return false;
+	}
+	return true;
+}
+
+/*
+ * A node that has restarted while detached does not know which writes it has
+ * voted for, and any other disk may be the only one with them. Might it make up
+ * a quorum with @pd that lacks these writes? Once it has seen all disks,
+ * would_vote_for_stale_peer() can tell whether @pd is stale.
+ */
+bool drbd_vote_is_uninformed(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	const struct drbd_state_dev *sd = drbd_req_state(dev);
+	u64 uuid = dev->sb.current_uuid;
+	struct drbd_uuid_env env;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	if (!sd || sd->old.disk == DRBD_D_DISKLESS || dev->exposed.proven ||
+	    !(dev->sb.flags & DRBD_MDF_DETACHED_VOTER) ||
+	    sd->old.have_quorum || pd->state.quorum)
+		return false;
+	if (!drbd_other_disks_seen(pd))
+		return true;
+	/* Our own disk may be stale too, and must not be the best of the two. */
+	if (!(dev->sb.flags & DRBD_MDF_WAS_UP_TO_DATE) ||
+	    (!drbd_uuid_equal(pd->uuids.current_uuid, uuid) &&
+	     drbd_peer_has_uuid(&pd->uuids, uuid)))
+		return false;
+	drbd_volume_uuid_env(dev, &env);
+	drbd_add_last_peer_uuids(dev, &env);
+	return drbd_uuid_left_behind(&env, dev->res->node_id, uuid);
+}
+
+/*
  * While its @disk attaches or detaches, a Secondary compares no UUIDs. If it
  * connected to an older disk then, it would expose that one's UUID and give it
  * its vote. Returns true if the connect has to wait.
@@ -408,6 +460,8 @@ bool drbd_compare_waits(struct drbd_peer_device *pd, enum drbd_disk disk)
 		 !drbd_uuid_unset(dev->uuids.exposed) &&
 		 !drbd_peer_has_uuid(&pd->uuids, dev->uuids.exposed))
 		event = "attach or detach to end";
+	else if (drbd_vote_is_uninformed(pd))
+		event = "other disks, as this node has restarted while detached";
 	else
 		return false;
 	if (!drbd_handshake_log_suppressed(pd->conn))

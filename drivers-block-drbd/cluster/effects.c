@@ -470,7 +470,8 @@ static void drbd_state_published(struct drbd_states *st)
 		dev->io.valid = false;
 		WRITE_ONCE(dev->direct_reads, false);
 		dev->was_attached |= sd->old.disk >= DRBD_D_INCONSISTENT;
-		if (sd->old.disk >= DRBD_D_CONSISTENT ||
+		if ((sd->old.disk >= DRBD_D_CONSISTENT &&
+		     !(sd->md_flags & DRBD_MDF_DETACHED_VOTER)) ||
 		    (st->s.quorum_on && sd->old.quorum &&
 		     drbd_state_has_good_data(&st->s, d, DRBD_OLD)))
 			dev->exposed.proven = true;

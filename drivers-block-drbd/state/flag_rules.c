@@ -148,6 +148,22 @@ static bool md_is_remote_copy(const struct drbd_state_vector *s, unsigned int d)
 	return remote && !drbd_state_peer_is_primary(s);
 }
 
+/* Once there is good data with quorum, the UUIDs and stale tags take over. */
+static bool md_is_detached_voter(const struct drbd_state_vector *s,
+				 unsigned int d)
+{
+	const struct drbd_state_dev *dev = &s->dev[d];
+	bool was = dev->md_flags & DRBD_MDF_DETACHED_VOTER;
+
+	if (dev->new.disk >= DRBD_D_INCONSISTENT)
+		return was && !(dev->new.quorum &&
+				drbd_state_has_good_data(s, d, DRBD_NEW));
+	if (dev->new.disk == DRBD_D_DETACHING && !dev->new.forced_detach &&
+	    dev->going_down)
+		return was;
+	return was || s->quorum_on;
+}
+
 /*
  * The flags of device @d in the new state. They do not change without a disk or
  * while Negotiating. DRBD_MDF_AL_DISABLED is left as it is.
@@ -173,6 +189,8 @@ u32 drbd_md_device_flags(const struct drbd_state_vector *s, unsigned int d)
 		flags &= ~DRBD_MDF_OVERWRITTEN_PRIMARY;
 	else if (dev->crashed_primary)
 		flags |= DRBD_MDF_OVERWRITTEN_PRIMARY;
+	flags = md_assign_flag(flags, DRBD_MDF_DETACHED_VOTER,
+			       md_is_detached_voter(s, d));
 	flags = md_assign_flag(flags, DRBD_MDF_PRIMARY_LOST_QUORUM,
 			       dev->primary_lost_quorum);
 	return md_assign_flag(flags, DRBD_MDF_HAVE_QUORUM, dev->have_quorum);

@@ -44,6 +44,11 @@
  * cannot have been behind its sync source.
  */
 #define DRBD_MDF_OVERWRITTEN_PRIMARY	BIT(27)
+/*
+ * The node has stayed up without this disk, and may have voted for writes that
+ * the metadata knows nothing of.
+ */
+#define DRBD_MDF_DETACHED_VOTER		BIT(28)
 
 /* Device flags of version 8 that are peer flags in version 9 */
 #define DRBD_MDF_V08_CONNECTED_IND	BIT(2)

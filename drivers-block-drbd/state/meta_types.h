@@ -151,8 +151,9 @@ struct drbd_exposed_uuid {
 	u64 offers[DRBD_NODES];
 	/*
 	 * Since the device was created, it has had a disk that was at least
-	 * Consistent, or good data with quorum. Until then, the exposed UUID
-	 * is only a copy from a peer, which may be stale.
+	 * Consistent and without DRBD_MDF_DETACHED_VOTER, or good data with
+	 * quorum. Until then, the exposed UUID may be older than one that this
+	 * node has voted for.
 	 */
 	bool proven;
 };

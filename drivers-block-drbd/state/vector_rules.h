@@ -221,6 +221,7 @@ struct drbd_state_dev {
 	bool missed_write;	/* see drbd_note_missed_write_84() */
 	u64 newer_at_attach;	/* see drbd_attach_newer_peers() */
 	bool unregistered;	/* the device is being deleted */
+	bool going_down;	/* the last orderly detach was for "down" */
 	bool disks_changed;	/* the last change may move data around */
 	bool call_local_io_error; /* on-io-error is call-local-io-error */
 };

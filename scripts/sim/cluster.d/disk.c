@@ -229,6 +229,8 @@ static void request_apply(struct disk_request *rq)
 		sim_note_progress();
 	if (write) {
 		request_write(rq, fails);
+		if (is_metadata(rq))
+			judge_metadata_write(rq->port->life->node, rq->port->vol, bio->bi_iter.bi_sector, !fails);
 	} else if (!fails) {
 		void *data = store_read(rq->port->store, bio->bi_iter.bi_sector, bio_sectors(bio));
 

@@ -8,6 +8,7 @@
  */
 #include "judge.h"
 
+#include "meta/meta.h"
 #include "meta/uuid_rules.h"
 #include "resync/exchange_rules.h"
 #include "state/device.h"
@@ -16,7 +17,8 @@
 static bool diverged[VOLUMES];	/* two nodes were written independently, and were allowed to be */
 bool new_generation_lost;	/* a Primary crashed in its first requests after a change of state; see also the next */
 u32 unsent_uuid;		/* Primaries that crashed, even if idle, with a stored UUID that an UpToDate peer had not stored */
-static bool in_minority[VOLUMES];	/* nodes have voted for a write that they did not store, and at most half of the disks have it */
+static bool in_minority[VOLUMES];	/* at most half of the disks have a write, and its other voters may forget it; see note_vote() */
+static u64 untold[VOLUMES][DRBD_NODES];	/* the generation of such a write, until it has reached this detached voter */
 static bool used_in_minority[VOLUMES];	/* likewise for any request, completed or not, which is enough to start a generation */
 static bool forked[VOLUMES];	/* a stale node has started a generation too; only a split brain is excused by that */
 static u32 cut_off[VOLUMES];	/* nodes that a Primary is going to leave behind, as it was writing when their link failed */
@@ -49,8 +51,9 @@ static bool guarded(void)
 	for_each_member(n)
 		disks += !n->diskless;
 	for_each_volume(v)
-		if (in_minority[v] && world.res_opts.quorum_min_redundancy <= disks / 2)
-			return false;
+		for_each_member(n)
+			if ((in_minority[v] || untold[v][n->id]) && world.res_opts.quorum_min_redundancy <= disks / 2)
+				return false;
 	if (unguarded || world.partial_mesh)
 		return false;
 	if (quorum > disks / 2)
@@ -188,11 +191,58 @@ static bool majority_of_disks(int vol, u32 nodes)
 }
 
 /* Unlike uuids_of(), this is no point of preemption. */
-u64 current_uuid_of(const struct node *n, int vol)
+static const struct drbd_device *device_of(const struct node *n, int vol)
 {
 	const struct gendisk *disk = n->life ? sim_minor_disk(minor_of(n->life, vol)) : NULL;
 
-	return disk ? ((const struct drbd_device *)disk->private_data)->uuids.current_uuid : 0;
+	return disk ? disk->private_data : NULL;
+}
+
+u64 current_uuid_of(const struct node *n, int vol)
+{
+	const struct drbd_device *dev = device_of(n, vol);
+
+	return dev ? dev->uuids.current_uuid : 0;
+}
+
+static u64 exposed_uuid_of(const struct node *n, int vol)
+{
+	const struct drbd_device *dev = device_of(n, vol);
+
+	return dev ? dev->uuids.exposed : 0;
+}
+
+/* Could the superblock record that the node goes on without this disk? What it does record is up to the driver. */
+void judge_metadata_write(struct node *n, int vol, s64 sector, bool ok)
+{
+	const struct drbd_device *dev = device_of(n, vol);
+	const struct drbd_state_vector *s;
+
+	if (!dev || !dev->backing || sector != dev->backing->area.superblock)
+		return;
+	s = &dev->res->st.s;
+	for (unsigned int d = 0; d < s->ndev; d++)
+		if (s->dev[d].volume == vol)
+			n->vol[vol].detach_stored = ok && s->quorum_on && !dev->res->going_down && !dev->backing->aborted &&
+						    (s->dev[d].old.disk == DRBD_D_DETACHING || s->dev[d].old.disk == DRBD_D_FAILED);
+}
+
+/* "Quorum": @voter has voted for a write of @n that it does not store. That is safe if it is detached, and its disk says so. */
+static void note_vote(const struct node *n, int vol, const struct node *voter)
+{
+	if (majority_of_disks(vol, good_disks_of(n, vol)))
+		return;
+	if (voter->life && voter->view.vol[vol].disk == DRBD_D_DISKLESS && voter->vol[vol].detach_stored)
+		untold[vol][voter->id] = exposed_uuid_of(n, vol);
+	else
+		in_minority[vol] = true;
+}
+
+static void track_who_is_told(int vol)
+{
+	for_each_member(n)
+		if (drbd_uuid_equal(untold[vol][n->id], exposed_uuid_of(n, vol)))
+			untold[vol][n->id] = 0;
 }
 
 /*
@@ -232,6 +282,8 @@ static void track_who_is_behind(int vol)
 	for_each_member(n)
 		if (good(n, vol) && !n->vol[vol].behind)
 			current_disks |= ID(n);
+	if (majority_of_disks(vol, current_disks))
+		memset(untold[vol], 0, sizeof(untold[vol]));
 	in_minority[vol] &= !majority_of_disks(vol, current_disks);
 	used_in_minority[vol] &= !majority_of_disks(vol, current_disks);
 }
@@ -418,6 +470,7 @@ static void observe_volume(struct node *n, int v)
 	r->failed_last |= r->faulty && r->io_error && r->up_to_date && view->disk == DRBD_D_INCONSISTENT && has_newest_alone(n, v);
 	failed_without[v] |= r->up_to_date && n->view.primary && view->disk == DRBD_D_FAILED && good_disks_of(n, v) ? ~n->view.connected : 0;
 	r->up_to_date = view->disk == DRBD_D_UP_TO_DATE;
+	r->detach_stored &= view->disk < DRBD_D_NEGOTIATING;
 	r->failed_last &= !r->up_to_date;
 	if (view->disk <= DRBD_D_INCONSISTENT && view->disk != DRBD_D_ATTACHING && view->disk != DRBD_D_NEGOTIATING)
 		r->faulty = false;
@@ -520,6 +573,7 @@ static void expire_excuses(void)
 	world.split_brain = false;
 	for_each_volume(v) {
 		diverged[v] = forked[v] = in_minority[v] = used_in_minority[v] = false;
+		memset(untold[v], 0, sizeof(untold[v]));
 		raised[v] = raised_without[v] = cut_off[v] = failed_without[v] = 0;
 		/* If two Primaries have left each other behind, there was no current disk to catch up with. */
 		for_each_member(n)
@@ -590,6 +644,7 @@ void judge_observe(void)
 			n->life->used[v] = true;
 		}
 		track_who_is_behind(v);
+		track_who_is_told(v);
 	}
 	for_each_io(io)
 		if (!io->end && io->servers)
@@ -1206,7 +1261,7 @@ static void check_write(struct io *w)
 		    (PROTOCOL != DRBD_PROTOCOL_C && n->view.vol[w->vol].repl[peer] == DRBD_R_SYNC_SOURCE && good(world.node[peer], w->vol)))
 			w->expected |= 1U << peer;
 		else if (world.res_opts.quorum && !no_disk(world.node[peer], w->vol))
-			in_minority[w->vol] |= !majority_of_disks(w->vol, good_disks_of(n, w->vol));
+			note_vote(n, w->vol, world.node[peer]);
 	/* It succeeds once it is sent. The report that the last good disk has failed can come before the application is told. */
 	if (w->start_time < no_data_since && sim_now() < no_data_since + MSEC)
 		for_each_id(id, w->offered & n->view.connected)
@@ -1216,7 +1271,7 @@ static void check_write(struct io *w)
 		if (world.node[id]->vol[w->vol].faulty || (world.node[id]->life && world.node[id]->view.vol[w->vol].disk <= DRBD_D_FAILED))
 			w->failing |= 1U << id;
 	if (world.res_opts.quorum && !no_disk(n, w->vol) && n->view.vol[w->vol].disk != DRBD_D_UP_TO_DATE)
-		in_minority[w->vol] |= !majority_of_disks(w->vol, good_disks_of(n, w->vol));
+		note_vote(n, w->vol, n);
 	for_each_id(id, promised_disks(w))
 		expect_on(world.node[id], w, false, "write not replicated", "at its completion");
 	for_each_member(m) {

@@ -80,6 +80,7 @@ struct replica {
 	bool crashed_primary;		/* lost power as Primary, and has not been in sync with all peers since */
 	bool needs_resync;		/* has become Inconsistent, and no resync has ended since */
 	bool set_aside;			/* see judge_set_aside(); until it is attached again */
+	bool detach_stored;		/* see judge_metadata_write(); until it is attached again */
 	bool lowered;			/* has gone from UpToDate to Outdated or Inconsistent */
 	bool up_to_date, consistent, primary;	/* when the judge last looked */
 	bool behind;			/* a Primary has written without it */
@@ -407,6 +408,7 @@ void judge_ruin(const char *why);
 void judge_recover(struct node *n);
 void judge_each_side_equal(void);
 bool judge_set_aside(struct node *n, int vol);
+void judge_metadata_write(struct node *n, int vol, s64 sector, bool ok);
 void judge_state_change(struct node *n, const struct drbd_state_vector *s);
 void judge_invalidated_peer(struct node *n, int vol, int peer);
 void judge_link_fails(int a, int b);
