@@ -884,6 +884,27 @@ static void handshake_now_test(struct kunit *test)
 }
 
 /* Being newer than a Primary's disk is not enough. */
+static void handshake_left_behind_test(struct kunit *test)
+{
+	struct drbd_peer_uuids *lost = kunit_kzalloc(test, sizeof(*lost), GFP_KERNEL);
+	struct drbd_uuid_env *env = kunit_kzalloc(test, sizeof(*env), GFP_KERNEL);
+
+	KUNIT_ASSERT_TRUE(test, lost && env);
+	env->peer[0].uuids = lost;
+	lost->current_uuid = 0x300;
+	lost->bitmap[2] = 0x100;
+	lost->bitmap[3] = 0x200;
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_left_behind(env, 2, 0x100));
+	/* resynced by node 3 */
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_left_behind(env, 2, 0x200));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_left_behind(env, 2, 0x300));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_left_behind(env, 2, 0x400));
+	/* The last UUID was meant for node 4, so it is unused without that. */
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_left_behind(env, 4, 0x200));
+	lost->bitmap[4] = 0x300;
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_left_behind(env, 4, 0x200));
+}
+
 static void handshake_peer_lags_test(struct kunit *test)
 {
 	const struct hs_row hs = {
@@ -1394,6 +1415,7 @@ static struct kunit_case handshake_cases[] = {
 	KUNIT_CASE(handshake_newer_peer_test),
 	KUNIT_CASE(handshake_ring_test),
 	KUNIT_CASE_PARAM(handshake_now_test, now_gen_params),
+	KUNIT_CASE(handshake_left_behind_test),
 	KUNIT_CASE(handshake_peer_lags_test),
 	KUNIT_CASE(handshake_peer_forks_test),
 	KUNIT_CASE(handshake_take_disk_test),

@@ -526,9 +526,22 @@ static bool must_outdate_first(const struct drbd_handshake *h,
 				     DRBD_UUID_FLAG_DISCARD_MY_DATA));
 }
 
+static bool is_bitmap_uuid(const struct drbd_peer_uuids *view, u64 uuid)
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (drbd_uuid_is_valid(view->bitmap[n]) &&
+		    drbd_uuid_equal(view->bitmap[n], uuid))
+			return true;
+	}
+	return false;
+}
+
 /*
  * Did a node that is now disconnected have newer data than @peer, whose current
- * UUID is @uuid? Its last bitmap UUID for @peer shows that.
+ * UUID is @uuid? Its last bitmap UUIDs show that. Any of them may match, as
+ * another stale node may have resynced @peer since.
  */
 bool drbd_uuid_left_behind(const struct drbd_uuid_env *env, int peer, u64 uuid)
 {
@@ -539,7 +552,8 @@ bool drbd_uuid_left_behind(const struct drbd_uuid_env *env, int peer, u64 uuid)
 
 		if (n != peer && lost && !drbd_uuid_connected(&env->peer[n]) &&
 		    drbd_uuid_is_valid(lost->bitmap[peer]) &&
-		    drbd_uuid_equal(lost->bitmap[peer], uuid) &&
+		    !drbd_uuid_equal(lost->bitmap[peer], lost->current_uuid) &&
+		    is_bitmap_uuid(lost, uuid) &&
 		    !drbd_uuid_equal(lost->current_uuid, uuid))
 			return true;
 	}

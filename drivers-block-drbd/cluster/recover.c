@@ -248,11 +248,22 @@ static void drbd_update_stale_tags(struct drbd_device *dev)
 	}
 }
 
-/* Does the metadata say that a third node has left @pd behind? */
+/*
+ * Does the metadata say that a third node has left @pd behind? Another stale
+ * node may have resynced it since, so any tag may match.
+ */
 bool drbd_peer_tagged_stale(struct drbd_peer_device *pd)
 {
-	return pd->dev->uuids.slots[pd->conn->node_id].stale_tag ==
-	       drbd_uuid_tag(pd->uuids.current_uuid);
+	const struct drbd_uuid_slot *slots = pd->dev->uuids.slots;
+	int n;
+
+	if (!slots[pd->conn->node_id].stale_tag)
+		return false;
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (slots[n].stale_tag == drbd_uuid_tag(pd->uuids.current_uuid))
+			return true;
+	}
+	return false;
 }
 
 /*
