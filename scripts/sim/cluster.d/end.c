@@ -586,13 +586,11 @@ static void finish(void)
 		fine = come_to_rest(true, "the faults have ended; the Primary stays");
 	fine = fine && come_to_rest(false, "the faults have ended; all are Secondary");
 	if (world.split_brain) {
-		if (world.recovery) {
-			sim_sleep(20 * SEC);
-			judge_each_side_equal();
-		}
-		/* With protocol A, a completed write may not have reached any disk yet. */
-		sim_sleep(SEC);
+		/* Each side finishes its resyncs. With protocol A, a completed write may not have reached any disk yet. */
+		sim_sleep(21 * SEC);
 		judge_wait_for_backlog();
+		for (struct repair repair = {}; !judge_each_side_equal(&repair);)
+			sim_sleep(2 * SEC);
 		if (!world.discarded)
 			judge_both_sides_kept();
 		fine = resolve_split_brain();

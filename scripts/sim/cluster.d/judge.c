@@ -64,7 +64,7 @@ static bool guarded(void)
 
 /* ---- what a sector may hold ---- */
 
-static bool covers(const struct io *io, int vol, u64 sector)
+bool covers(const struct io *io, int vol, u64 sector)
 {
 	return io->vol == vol && sector >= io->sector && sector < io->sector + io->count;
 }
@@ -396,6 +396,38 @@ static bool is_target(enum drbd_repl repl)
 	return repl == DRBD_R_SYNC_TARGET || repl == DRBD_R_PAUSED_SYNC_T;
 }
 
+/* The disks that serve the reads of @n */
+static u32 disks_below(const struct node *n, int vol)
+{
+	return good(n, vol) ? ID(n) : good_disks_of(n, vol);
+}
+
+/* Has only a crashed Primary lost @w, and is it unable to undo that on its peers? */
+static bool outlives_writer(struct io *w)
+{
+	const struct node *writer = w->life->node;
+
+	if (w->dropped != ID(writer) || !w->mirrors)
+		return false;
+	for_each_id(id, w->mirrors) {
+		const struct replica *r = &world.node[id]->vol[w->vol];
+
+		w->mirrors_yield |= world.node[id]->view.vol[w->vol].disk <= DRBD_D_NEGOTIATING || r->faulty || r->outdated ||
+				    link_conf(writer->id, id).wire_protocol != DRBD_PROTOCOL_C;
+	}
+	for_each_id(id, writer->view.connected & ~w->mirrors)
+		w->mirrors_yield |= is_target(world.node[id]->view.vol[w->vol].repl[writer->id]);
+	if (writer->view.vol[w->vol].disk == DRBD_D_DISKLESS)
+		return true;
+	for_each_member(n)
+		if (n->view.primary && disks_below(n, w->vol) & ID(writer))
+			return false;
+	for_each_id(id, w->mirrors)
+		if (world.node[id]->vol[w->vol].took_over > w->end)
+			return true;
+	return !w->mirrors_yield && !(w->offered & ~(w->mirrors | ID(writer))) && world.max_protocol >= 120;
+}
+
 static void find_excuses(bool power_failure)
 {
 	for_each_io(w) {
@@ -424,6 +456,8 @@ static void find_excuses(bool power_failure)
 			if (has(world.node[id], w))
 				w->dropped &= ~(1U << id);
 		if (!w->dropped || (w->flushed && (PROTOCOL == DRBD_PROTOCOL_C || w->dropped == ID(w->life->node))))
+			continue;
+		if (outlives_writer(w))
 			continue;
 		for_each_id(id, good_disks_of(w->life->node, w->vol))
 			reachable |= has(world.node[id], w);
@@ -702,6 +736,18 @@ void judge_state_change(struct node *n, const struct drbd_state_vector *s)
 	}
 }
 
+static u32 mirrors_of(const struct io *w)
+{
+	const struct node *n = w->life->node;
+	u32 nodes = 0;
+
+	for_each_id(id, n->cache && must_survive(w) ? w->expected & n->view.connected : 0)
+		if (replicates_to(n, w->vol, id) && good(world.node[id], w->vol) && world.node[id]->view.connected & ID(n) &&
+		    !net_is_cut(n, world.node[id]))
+			nodes |= 1U << id;
+	return nodes;
+}
+
 /* Takes the power from the disks of @n, to see what they lose. */
 void judge_power_off(struct node *n)
 {
@@ -709,6 +755,8 @@ void judge_power_off(struct node *n)
 
 	judge_observe();
 	for_each_io(io) {
+		if (io->life == n->life && n->view.primary && io->tenure == n->life->tenure)
+			io->mirrors = mirrors_of(io);
 		had[io->id] = n->cache && io->kind != IO_READ && (!io->end || must_survive(io) || binds_writer(io)) && has(n, io);
 		if (io->life != n->life || io->end)
 			continue;
@@ -924,22 +972,6 @@ void judge_both_sides_kept(void)
 	}
 }
 
-/* Within each side of a split brain, the disks are equal. Resolving it would cover that up. */
-void judge_each_side_equal(void)
-{
-	judge_observe();
-	for_each_member(n)
-		for_each_volume(v)
-			for_each_id(id, good(n, v) && !world.ruined ? good_disks_of(n, v) & ~ID(n) : 0) {
-				u64 sectors = get_capacity(sim_minor_disk(minor_of(n->life, v)));
-				u64 at = disk_first_difference(n->vol[v].data, world.node[id]->vol[v].data, 0, sectors);
-
-				if (at < sectors)
-					failure("UpToDate disks differ", "on one side of a split brain, sector %llu of volume %d on n%d and n%d",
-						at, v, n->id, id);
-			}
-}
-
 /* The operator does so. That excuses nothing: the disks of @n have to have all completed writes. */
 void judge_force(struct node *n)
 {
@@ -959,7 +991,7 @@ void judge_recover(struct node *n)
 		if (!good_disks_of(n, v))
 			return;
 	for_each_io(w) {
-		u32 disks = good(n, w->vol) ? ID(n) : good_disks_of(n, w->vol);
+		u32 disks = disks_below(n, w->vol);
 
 		free(w->seen);
 		w->seen = NULL;
@@ -1149,7 +1181,7 @@ static void check_read(struct io *read, const u8 *data)
 		for (u64 at = max(w->sector, read->sector); covers(w, w->vol, at) && covers(read, w->vol, at); at++) {
 			u32 stamp = stamp_of(data + (at - read->sector) * SECTOR_SIZE, at);
 
-			if (as_new_as(stamp, at, w))
+			if (as_new_as(stamp, at, w) || (w->mirrors && w->dropped & disks_below(read->life->node, w->vol)))
 				continue;
 			if ((w->life == read->life && !writer_gone(w)) || (!read->may_be_stale && !may_be_stale(read)))
 				failure(w->life == read->life && !writer_gone(w) ? "stale read on the writer" :
@@ -1194,7 +1226,7 @@ static void check_durable(struct io *w, const struct io *by)
 static const struct io *missed_before(const struct io *w)
 {
 	const struct node *n = w->life->node;
-	u32 disks = good(n, w->vol) ? ID(n) : good_disks_of(n, w->vol);
+	u32 disks = disks_below(n, w->vol);
 	const struct io *missed = NULL;
 
 	for_each_io(old) {
@@ -1277,13 +1309,14 @@ static void check_write(struct io *w)
 	for_each_member(m) {
 		if (!has(m, w))
 			continue;
-		if (m->vol[w->vol].hit > w->start && m->life)
+		/* A disk that is back after a crash or a failure answers for what it has. */
+		if (m->vol[w->vol].hit > w->start && m->life && (m->vol[w->vol].faulty || m->view.vol[w->vol].disk <= DRBD_D_INCONSISTENT))
 			hit = true;
 		else if (m->view.vol[w->vol].disk != DRBD_D_INCONSISTENT)
 			kept = true;
 	}
 	if (hit && !kept && !world.pools)
-		judge_ruin("the only disk with a write failed as it completed");
+		excuse(w, "the only disk with it failed as it completed");
 	else if (w->fua)
 		check_durable(w, w);
 	if (w->dropped || PROTOCOL != DRBD_PROTOCOL_C)
@@ -1301,7 +1334,7 @@ static void check_write(struct io *w)
 static void check_not_replaced(const struct io *io)
 {
 	const struct node *n = io->life->node;
-	u32 disks = good(n, io->vol) ? ID(n) : good_disks_of(n, io->vol);
+	u32 disks = disks_below(n, io->vol);
 
 	/* See "Peers that run DRBD 8.4". */
 	if (io->read_only || io->tenure != io->life->tenure || world.max_protocol <= DRBD_PROTO_84_MAX)
@@ -1331,6 +1364,9 @@ void judge_complete(struct io *io, bool ok, const u8 *data)
 	if (!ok)
 		return check_error(io);
 	io->exclusive = !world.dual;
+	for_each_id(id, io->read_only ? 0 : good_disks_of(io->life->node, io->vol))
+		if (io->kind == IO_WRITE)
+			world.node[id]->vol[io->vol].took_over = io->life->tenure_start;
 	check_not_replaced(io);
 	for_each_member(m)
 		if (!io->read_only && m->view.primary && m != io->life->node && m->view.vol[io->vol].disk <= DRBD_D_INCONSISTENT &&
@@ -1389,60 +1425,6 @@ void judge_disk_write(struct node *n, int vol, u32 stamp)
 }
 
 /*
- * With protocols A and B, the peers may still be storing writes that have completed. Without a resync, nothing else writes to their
- * disks, and each write gets a second at most. A full activity log also waits for peer-ack-delay.
- */
-void judge_wait_for_backlog(void)
-{
-	u64 patience = SEC + world.res_opts.peer_ack_delay * MSEC;
-
-	for (u32 left = PROTOCOL == DRBD_PROTOCOL_C ? 0 : n_ios; left && sim_now() < world.progress + patience; left--)
-		sim_sleep(SEC);
-}
-
-/* A write did not succeed, its writer has no copy, and two of the disks that it went to are not peers of each other. */
-static bool never_compared(int vol, u64 sector)
-{
-	for_each_io(w) {
-		if (w->acked || w->kind == IO_READ || !covers(w, vol, sector) || (w->offered & ID(w->life->node) && !w->life->disk_lost))
-			continue;
-		for_each_id(id, w->offered)
-			if (w->offered & ~(world.node[id]->peers | 1U << id))
-				return true;
-	}
-	return false;
-}
-
-/*
- * "Equal replicas": marked blocks are rechecked, and resynced if they differ. Is that still getting anywhere? Between two resyncs,
- * the marked blocks may be sent twice, as a pass can be set back. Any more is a loop, and so is more than one resync in each direction
- * of each link. The judge looks every two seconds, which is also the delay before a pass.
- */
-static bool repair_goes_on(struct repair *r)
-{
-	u64 marked = marked_sectors();
-	unsigned long changes = 0;
-	int directions = 0;
-
-	for_each_member(n) {
-		changes += n->view.changes;
-		for_each_id(peer, n->diskless ? 0 : n->peers)
-			directions += world.node[peer]->diskless ? 0 : world.volumes;
-	}
-	if (changes != r->changes) {
-		r->resyncs += !!r->changes;
-		r->idle = 0;
-		r->traffic_limit = world.traffic + 2 * marked * SECTOR_SIZE;
-	} else if (world.traffic == r->traffic || world.traffic > r->traffic_limit) {
-		r->idle++;
-	}
-	r->changes = changes;
-	r->traffic = world.traffic;
-	say(1, "judge: the disks differ; %llu sectors are marked after %d resyncs", marked, r->resyncs);
-	return marked && r->idle < 5 && r->resyncs <= directions;
-}
-
-/*
  * All nodes are connected and UpToDate, and no request is pending. With @repair, returns false instead of failing if the disks
  * differ while that goes on; all completed writes have to be there at once.
  */
@@ -1455,7 +1437,7 @@ bool judge_at_rest(struct repair *repair)
 		struct node *first = NULL;
 
 		for_each_member(n) {
-			u64 sectors = get_capacity(sim_minor_disk(minor_of(n->life, v))), at;
+			s64 at;
 
 			if (no_disk(n, v))
 				continue;
@@ -1465,14 +1447,11 @@ bool judge_at_rest(struct repair *repair)
 			for_each_io(w)
 				if (w->vol == v && must_survive(w))
 					expect_on(n, w, false, diverged[v] ? "divergence not detected" : "write lost", "at rest");
-			at = -1;
-			do
-				at = disk_first_difference(first->vol[v].data, n->vol[v].data, at + 1, sectors);
-			while (at < sectors && never_compared(v, at));
-			if (at < sectors && repair && (!equal || repair_goes_on(repair)))
+			at = first_difference(first, n, v);
+			if (at != NONE && repair && (!equal || repair_goes_on(repair)))
 				equal = false;
-			else if (at < sectors)
-				failure("UpToDate disks differ", "at rest, sector %llu of volume %d has %s on n%d, but %s on n%d",
+			else if (at != NONE)
+				failure("UpToDate disks differ", "at rest, sector %lld of volume %d has %s on n%d, but %s on n%d",
 					at, v, stamp_text(disk_stamp(first->vol[v].data, at, false)), first->id,
 					stamp_text(disk_stamp(n->vol[v].data, at, false)), n->id);
 		}

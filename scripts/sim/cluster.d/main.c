@@ -412,7 +412,7 @@ static int usage(FILE *to)
 		"  --print                  only print the steps\n"
 		"  --shrink[=SECONDS]       leave out steps while the failure stays, for 5 s of CPU time at most\n"
 		"  -v, -vv                  trace: log, requests, packets (=> data, -> control); disks, pings, crashed nodes\n"
-		"features:");
+		"features, and in how many schedules of 100 they are, unless they conflict (with --only, 60):");
 	plan_list_features(to);
 	fprintf(to, "steps:\n");
 	schedule_list_steps(to);

@@ -14,22 +14,23 @@
 	F(discard, 20) F(flush, 50) F(roles, 70) F(auto, 15) F(cut, 45) F(reset, 30) F(stall, 20)	\
 	F(crash, 45) F(blackout, 15) F(admin, 25) F(detach, 15) F(invalidate, 8) F(verify, 10)		\
 	F(pause, 10) F(resize, 8) F(replace, 8) F(ioerror, 15) F(hang, 12) F(nomem, 8) F(reckless, 3)	\
-	F(kill, 10) F(autosb, 8) F(split, 15) F(crawl, 15) F(old, 0) F(v84, 0) F(relay, 0)	\
-	F(migratable, 0) F(late, 0) F(remote, 0) F(readers, 0)
+	F(kill, 10) F(autosb, 8) F(split, 15) F(crawl, 15) F(old, 0) F(v84, 0) F(relay, 3)	\
+	F(migratable, 4) F(late, 4) F(remote, 4) F(readers, 4) F(lossy, 30) F(badfence, 20)
 
 #define AS_ENUM(name, chance)	F_##name,
 #define AS_ROW(name, chance)	{ #name, chance },
 #define has(name)		(features & BIT_ULL(F_##name))
 #define below(limit)		((int)sim_rng_below(&rng, limit))
+#define variant_below(limit)	((int)sim_rng_below(&variant_rng, limit))
 #define one_of(...)		({ const int of[] = { __VA_ARGS__ }; of[below(ARRAY_SIZE(of))]; })
 #define maybe(n, text)		(below(n) ? "" : " " text)
 #define step(format, ...)	fprintf(out, format "\n", ##__VA_ARGS__)
 
 enum { FEATURES(AS_ENUM) };
-#define MIXED_FEATURES		F_relay	/* that one replaces the steps of all others */
+#define BASIC_FEATURES		F_relay	/* the others are drawn by draw_variants() */
 static const struct { const char *name; int chance; } feature_table[] = { FEATURES(AS_ROW) };
 
-static struct sim_rng rng, reader_rng;
+static struct sim_rng rng, reader_rng, variant_rng;	/* the latter two leave the other steps of a seed as they are */
 static FILE *out;
 static u64 features;
 static int ids[DRBD_NODES], nodes, disks, volumes, kib;
@@ -55,7 +56,7 @@ u64 plan_features(const char *names)
 void plan_list_features(FILE *to)
 {
 	for (int i = 0; i < ARRAY_SIZE(feature_table); i++)
-		fprintf(to, "%s%s", i % 14 ? " " : "\n  ", feature_table[i].name);
+		fprintf(to, "%s%s %d", i % 10 ? ", " : "\n  ", feature_table[i].name, feature_table[i].chance);
 	fprintf(to, "\n");
 }
 
@@ -95,6 +96,16 @@ static void draw_remote(void)
 				step("link-option %d %d protocol C", ids[j], ids[i]);
 }
 
+static void draw_redundancy(void)
+{
+	int few = 1 + below(min(disks, 2)), kind = variant_below(6);
+
+	if (kind < 2)
+		step("option quorum-minimum-redundancy %s", kind ? "majority" : "all");
+	else
+		step("option quorum-minimum-redundancy %d", kind < 4 ? 1 + variant_below(disks) : few);
+}
+
 static void draw_policies(void)
 {
 	bool stonith = has(fencing) && !has(remote) && below(3);
@@ -121,7 +132,7 @@ static void draw_policies(void)
 		if (below(2))
 			step("option on-no-quorum io-error");
 		if (!below(5))
-			step("option quorum-minimum-redundancy %d", 1 + below(min(disks, 2)));
+			draw_redundancy();
 		if (!below(3))
 			step("option on-suspended-primary-outdated force-secondary");
 	}
@@ -189,6 +200,8 @@ static void draw_cluster(const struct plan_limits *limits)
 	draw_policies();
 	if (has(torn))
 		step("allow torn");
+	if (has(lossy) && has(cache) && has(ioerror))
+		step("allow lossy");
 	if (has(overlap))
 		step("allow overlap");
 	if (has(reckless))
@@ -212,7 +225,6 @@ static void draw_io(void)
 		step("wait %d\nflush %d", one_of(1, 50), vol);
 }
 
-/* These have random numbers of their own, so that a seed has the same other steps with and without them. */
 static void draw_readers(void)
 {
 	swap(rng, reader_rng);
@@ -224,8 +236,19 @@ static void draw_readers(void)
 	swap(rng, reader_rng);
 }
 
+/* A handler fails, or works again. It does not lie, which would void what fencing promises. */
+static void draw_fence_exit(void)
+{
+	if (has(badfence) && has(fencing) && variant_below(2)) {
+		int node = ids[variant_below(2) ? primary : variant_below(nodes)];
+
+		step("fence-exit %d %d", node, !!variant_below(3));
+	}
+}
+
 static void draw_wait(void)
 {
+	draw_fence_exit();
 	draw_readers();
 	if (!below(12))
 		step("settle");
@@ -479,6 +502,35 @@ static bool draw_event(int feature)
 	return true;
 }
 
+/* Would @feature displace what the schedule has already? */
+static bool conflicts(int feature, const struct plan_limits *limits)
+{
+	switch (feature) {
+	case F_relay:	/* replaces the steps of all others, and invalidates disks */
+		return limits->with || limits->hostile || has(big);
+	case F_migratable:
+		return has(dual) || has(async) || has(remote);
+	case F_remote:
+		return has(dual) || has(migratable) || has(v84);
+	default:
+		return false;
+	}
+}
+
+static int chance_of(int feature, const struct plan_limits *limits)
+{
+	if (!(BIT_ULL(feature) & limits->only & ~limits->without))
+		return 0;
+	return limits->only == ~0ULL ? feature_table[feature].chance : 60;
+}
+
+static void draw_variants(const struct plan_limits *limits)
+{
+	for (int i = BASIC_FEATURES; i < ARRAY_SIZE(feature_table); i++)
+		if (variant_below(100) < chance_of(i, limits) && !conflicts(i, limits))
+			features |= BIT_ULL(i);
+}
+
 /* Returns the steps, one a line. */
 char *plan_draw(u64 seed, const struct plan_limits *limits)
 {
@@ -488,13 +540,12 @@ char *plan_draw(u64 seed, const struct plan_limits *limits)
 	out = open_memstream(&text, &size);
 	sim_rng_seed(&rng, seed ^ 0x706c616e);
 	sim_rng_seed(&reader_rng, seed ^ 0x686f6c64);
+	sim_rng_seed(&variant_rng, seed ^ 0x76617279);
 	features = limits->with;
-	for (int i = 0; i < MIXED_FEATURES; i++) {
-		int chance = feature_table[i].chance;
-
-		if (below(100) < (limits->only == ~0ULL ? chance : 60))
-			features |= BIT_ULL(i) & limits->only & ~limits->without;
-	}
+	for (int i = 0; i < BASIC_FEATURES; i++)
+		if (below(100) < chance_of(i, limits))
+			features |= BIT_ULL(i);
+	draw_variants(limits);
 	step("seed %llu", seed);
 	draw_cluster(limits);
 	primary = below(nodes);
@@ -509,7 +560,7 @@ char *plan_draw(u64 seed, const struct plan_limits *limits)
 		if (below(2))
 			draw_wait();
 		for (int tries = 0, f; tries < 200; tries++) {
-			f = below(MIXED_FEATURES);
+			f = below(BASIC_FEATURES);
 			if (features & BIT_ULL(f) && draw_event(f))
 				break;
 		}

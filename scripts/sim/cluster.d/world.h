@@ -4,7 +4,7 @@
  *
  * Each node is a resource of the one driver instance. plan.c draws a schedule as text, steps.c carries it out, node.c
  * is the administrator, net.c and disk.c are the hardware, app.c is the application, rest.c knows when all is done, and
- * judge.c what was promised, and remedy.c when the operator has to step in.
+ * judge.c and equal.c what was promised, and remedy.c when the operator has to step in.
  *
  * Threads only switch inside calls of the kernel, so the state of the world needs no locks.
  */
@@ -90,6 +90,7 @@ struct replica {
 	u32 blank;			/* peers that have been connected with new metadata ever since @last_good */
 	u64 last_good, good_uuid;	/* the last moment at which it was at least Consistent, and its current UUID then */
 	u64 hit;			/* moment of the last fault or crash */
+	u64 took_over;			/* moment of the promotion of the last Primary that has completed a write on it */
 	u64 good_since;			/* moment since which it is UpToDate */
 	u64 no_quorum_since;		/* a time, or 0 */
 	u64 no_data_since;		/* likewise; as a Primary with protocol A */
@@ -181,6 +182,8 @@ struct io {
 	u32 expected;			/* nodes that it was replicated to */
 	u32 failing;			/* those of @expected whose disk had a fault when it completed */
 	u32 dropped;			/* nodes that lost it with their cache */
+	u32 mirrors;			/* those of @expected that were good and connected when its writer crashed */
+	bool mirrors_yield;		/* one of them may be resynced from that node, or through a third one */
 	u32 ordered;			/* nodes on which it is known to be stable */
 	struct completion done;
 	u32 *seen;			/* by sector, what a Primary has read */
@@ -406,7 +409,6 @@ void judge_discard(u32 winners);
 void judge_both_sides_kept(void);
 void judge_ruin(const char *why);
 void judge_recover(struct node *n);
-void judge_each_side_equal(void);
 bool judge_set_aside(struct node *n, int vol);
 void judge_metadata_write(struct node *n, int vol, s64 sector, bool ok);
 void judge_state_change(struct node *n, const struct drbd_state_vector *s);
@@ -418,8 +420,11 @@ void judge_detach_ended(struct node *n, int vol);
 void judge_split_brain(struct node *n, int peer, bool by_policy);
 bool judge_is_stale(const struct node *n);
 void judge_force(struct node *n);
-void judge_wait_for_backlog(void);
 bool judge_at_rest(struct repair *repair);
+
+/* equal.c */
+void judge_wait_for_backlog(void);
+bool judge_each_side_equal(struct repair *repair);
 
 /* remedy.c */
 bool judge_must_demote(const struct node *n);
