@@ -406,6 +406,22 @@ static bool drbd_other_disks_seen(struct drbd_peer_device *pd)
 	return true;
 }
 
+/* Are we connected to an UpToDate disk with quorum, if only by force? */
+static bool drbd_has_quorate_disk_peer(struct drbd_device *dev)
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		struct drbd_peer_device *pd = drbd_device_peer(dev, n);
+		struct drbd_state_pd *sp = pd ? drbd_pd_state(pd) : NULL;
+
+		if (sp && sp->old.repl != DRBD_R_OFF &&
+		    sp->old.disk == DRBD_D_UP_TO_DATE && pd->quorate)
+			return true;
+	}
+	return false;
+}
+
 /*
  * A node that has restarted while detached does not know which writes it has
  * voted for, and any other disk may be the only one with them. Might it make up
@@ -423,7 +439,8 @@ bool drbd_vote_is_uninformed(struct drbd_peer_device *pd)
 
 	if (!sd || sd->old.disk == DRBD_D_DISKLESS || dev->exposed.proven ||
 	    !(dev->sb.flags & DRBD_MDF_DETACHED_VOTER) ||
-	    sd->old.have_quorum || pd->state.quorum)
+	    sd->old.have_quorum || pd->state.quorum ||
+	    drbd_has_quorate_disk_peer(dev))
 		return false;
 	if (!drbd_other_disks_seen(pd))
 		return true;
