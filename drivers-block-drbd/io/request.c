@@ -111,6 +111,20 @@ static bool drbd_target_unaware(struct drbd_device *dev, int node,
 }
 
 /*
+ * Has our disk left this UpToDate peer behind? The peer stays UpToDate until it
+ * notices that it has lost the Primary, but it may lack completed writes.
+ */
+static bool drbd_peer_overtaken(struct drbd_device *dev, int node,
+				const struct drbd_pd_vals *peer)
+{
+	struct drbd_peer_device *pd = drbd_device_peer(dev, node);
+
+	return pd && peer->disk == DRBD_D_UP_TO_DATE &&
+	       dev->uuids.slots[node].uuid &&
+	       !drbd_peer_has_uuid(&pd->uuids, dev->uuids.current_uuid);
+}
+
+/*
  * Do volume @d and all open ones have quorum? No request can depend on a volume
  * that is not in use, such as one that is being added or removed.
  */
@@ -169,6 +183,11 @@ static void drbd_io_state_update(struct drbd_device *dev)
 		if (s->old.role == DRBD_ROLE_PRIMARY &&
 		    drbd_negotiation_waits(dev, s->conn[c].node_id, pd))
 			io->unaware |= drbd_node_mask(s->conn[c].node_id);
+		/* Reads go to the peers once the Primary is lost. */
+		if (s->old.role == DRBD_ROLE_SECONDARY &&
+		    io->disk == DRBD_D_CONSISTENT &&
+		    drbd_peer_overtaken(dev, s->conn[c].node_id, pd))
+			io->unstable = true;
 	}
 	if (io->unaware) {
 		io->unstable = true;

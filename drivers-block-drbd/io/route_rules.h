@@ -25,7 +25,7 @@ struct drbd_admit_state {
 	bool suspended;		/* the resource is suspended */
 	/* number of short internal suspensions of the device */
 	unsigned int suspend_count;
-	bool unstable;		/* see drbd_state_blocks_new_io() */
+	bool unstable;		/* see drbd_io_state_update() */
 	bool want_new_uuid;	/* the current UUID must be rotated first */
 	bool await_peers;	/* see drbd_new_uuid_awaits_peers() */
 	unsigned int in_flight;	/* number of admitted requests */

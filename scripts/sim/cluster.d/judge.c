@@ -46,13 +46,16 @@ void judge_ruin(const char *why)
 /* Does the configuration promise that a node with old data does not take over? */
 static bool guarded(void)
 {
-	int quorum = world.res_opts.quorum, disks = 0;
+	int quorum = world.res_opts.quorum, redundancy = world.res_opts.quorum_min_redundancy, disks = 0;
 
 	for_each_member(n)
 		disks += !n->diskless;
+	/* "Quorum": these fall as nodes leave, down to one disk. */
+	if (redundancy == DRBD_QUORUM_MAJORITY || redundancy == DRBD_QUORUM_ALL)
+		redundancy = 1;
 	for_each_volume(v)
 		for_each_member(n)
-			if ((in_minority[v] || untold[v][n->id]) && world.res_opts.quorum_min_redundancy <= disks / 2)
+			if ((in_minority[v] || untold[v][n->id]) && redundancy <= disks / 2)
 				return false;
 	if (unguarded || world.partial_mesh)
 		return false;
