@@ -229,6 +229,34 @@ def test_restarted_voter(cluster):
     finish(lab, resource)
 
 
+def test_voter_restarts_while_detached(cluster):
+    """Likewise for a node that votes without its disk, and attaches it in the restart. The record has to pass through drbdmeta."""
+    lab, resource, _ = quorate_cluster(cluster, options={"on-no-quorum": "io-error"})
+    primary, voter, stale = lab
+    voter.sh(f"drbdadm detach {resource.name}")
+    isolate(lab, resource, stale)
+    resource.primary(primary)
+    data = Fio(resource.device, MIB)
+    data.write(primary)
+    isolate(lab, resource, primary)
+    voter.sh(f"drbdadm down {resource.name}")
+    lab.heal(voter.number, stale.number)
+    voter.sh(f"dmesg -C; drbdadm up {resource.name}")
+    stale.sh(f"drbdadm connect {resource.name}:{voter.name}")
+    voter.wait_until(f"dmesg | grep -q 'waits for the other disks' || drbdsetup status {resource.name} --verbose | grep -q quorum:yes")
+    assert stale.run(f"drbdadm primary {resource.name}").rc
+    resource.secondary(primary)
+    for peer in voter, stale:
+        lab.heal(primary.number, peer.number)
+    primary.sh(f"drbdadm connect {resource.name}")
+    stale.sh(f"drbdadm connect {resource.name}:{primary.name}")
+    all_up_to_date(resource, lab)
+    resource.primary(stale)
+    data.verify(stale)
+    resource.secondary(stale)
+    finish(lab, resource)
+
+
 def test_diskless_follows_its_peer(cluster):
     """A diskless Primary with a single peer loses and regains quorum together with that peer."""
     lab, resource, _ = quorate_cluster(cluster, 3, [2], {"on-no-quorum": "io-error"})
