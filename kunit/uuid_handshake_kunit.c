@@ -123,7 +123,7 @@ static const struct hs_row rows[] = {
 	/* split brain */
 	{ "unresolved", XA, DISC, "XD", .notices = SB_NOTICE },
 	{ "unstable", XA, GO, "NS", EST, .unstable = true },
-	{ "unstable peer", XA, GO, "NS", EST, .peer_unstable = true },
+	{ "unstable peer", XA, GO, "NS", EST, .peer_unstable = true, .disk = { OUT, UTD } },
 	{ "unstable, more than a split brain", XD, DISC, "XD", .unstable = true,
 		.notices = SB_NOTICE },
 	{ "local", XA, GO, "TB", WFT, .policy = { DRBD_ASB_DISCARD_LOCAL },
@@ -727,6 +727,39 @@ static void handshake_last_disk_test(struct kunit *test)
 		h->last_disk = drbd_uuid_last_disk(env);
 		drbd_uuid_handshake(h, &r);
 		KUNIT_EXPECT_EQ_MSG(test, r.outcome, i ? GO : RETRY, "case %u", i);
+	}
+}
+
+/* Of two diverged Secondaries, the one that does not follow a Primary (bit 0) is outdated first. */
+static void handshake_unstable_split_test(struct kunit *test)
+{
+	unsigned int i;
+
+	for (i = 0; i < 2; i++) {
+		const struct hs_row row = { "", XA, .unstable = !i, .peer_unstable = i };
+		struct drbd_handshake *h = make_handshake(test, &row);
+		struct drbd_handshake_result r;
+
+		drbd_uuid_handshake(h, &r);
+		KUNIT_EXPECT_EQ_MSG(test, r.outcome, i ? RETRY : GO, "case %u", i);
+		KUNIT_EXPECT_EQ_MSG(test, r.outdate, i, "case %u", i);
+	}
+}
+
+/* A diverged Primary retries with an unstable peer; not for ever (bit 0), unless with quorum (bit 1). */
+static void handshake_split_limit_test(struct kunit *test)
+{
+	const struct hs_row row = { "", XA, .role = { PRI, SEC }, .peer_unstable = true };
+	unsigned int i;
+
+	for (i = 0; i < 4; i++) {
+		struct drbd_handshake *h = make_handshake(test, &row);
+		struct drbd_handshake_result r;
+
+		h->revert_overdue = i & 1;
+		h->sb.quorum = i & 2;
+		drbd_uuid_handshake(h, &r);
+		KUNIT_EXPECT_EQ_MSG(test, r.outcome, i == 1 ? DISC : RETRY, "case %u", i);
 	}
 }
 
@@ -1411,6 +1444,8 @@ static struct kunit_case handshake_cases[] = {
 	KUNIT_CASE(handshake_fenced_unused_test),
 	KUNIT_CASE(handshake_invalidated_unused_test),
 	KUNIT_CASE(handshake_last_disk_test),
+	KUNIT_CASE(handshake_unstable_split_test),
+	KUNIT_CASE(handshake_split_limit_test),
 	KUNIT_CASE(handshake_crossed_test),
 	KUNIT_CASE(handshake_newer_peer_test),
 	KUNIT_CASE(handshake_ring_test),

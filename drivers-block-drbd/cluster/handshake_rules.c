@@ -680,16 +680,34 @@ static bool may_close_ring(const struct drbd_handshake *h,
 
 /*
  * Between Secondaries, a split brain may vanish once a Primary's writes have
- * arrived. One with a Primary is real; ignoring it would make the diverged disk
+ * arrived. The connect outdates the stable disk, but only if that Primary has
+ * good data. So do that first, or both disks could stay UpToDate.
+ *
+ * One with a Primary is real; ignoring it would make the diverged disk
  * UpToDate. A connect is retried until both nodes are stable and the policies
- * can decide. An attach is not left to them, short of always-asbp: the
- * attaching disk of a Primary does not hold the data that it exposes.
+ * can decide. Without quorum, that may never be, so the wait has a limit. An
+ * attach is not left to the policies, short of always-asbp: the attaching disk
+ * of a Primary does not hold the data that it exposes.
  */
-static enum drbd_strategy unstable_split_brain(const struct drbd_handshake *h)
+static void unstable_split_brain(const struct drbd_handshake *h,
+				 struct drbd_handshake_result *r)
 {
-	if (h->role != DRBD_ROLE_PRIMARY && h->peer_role != DRBD_ROLE_PRIMARY)
-		return DRBD_NO_SYNC;
-	return h->attach ? DRBD_SPLIT_BRAIN_DISCONNECT : DRBD_RETRY_CONNECT;
+	bool good = min(h->disk, h->peer_disk) == DRBD_D_UP_TO_DATE;
+	bool limited = h->c.connecting && !h->sb.quorum;
+
+	if (h->role != DRBD_ROLE_PRIMARY && h->peer_role != DRBD_ROLE_PRIMARY) {
+		r->outdate = good && h->stable && h->c.connecting &&
+			     !h->dry_run;
+		r->d.strategy = DRBD_NO_SYNC;
+		if (h->c.flags & DRBD_UUID_FLAG_DISCARD_MY_DATA)
+			r->notices |= DRBD_HS_NOT_REVERTING;
+	} else if (h->attach || (limited && h->revert_overdue)) {
+		r->d.strategy = DRBD_SPLIT_BRAIN_DISCONNECT;
+	} else {
+		r->d.strategy = DRBD_RETRY_CONNECT;
+		if (limited)
+			r->notices |= DRBD_HS_MAYBE_UNUSED;
+	}
 }
 
 /*
@@ -1109,12 +1127,8 @@ static void handshake_decide(const struct drbd_handshake *h,
 	if (!h->attach)
 		drbd_uuid_reconcile(&h->c, h->disk, h->peer_disk, &h->lost,
 				    &r->d);
-	if (r->d.strategy == DRBD_SPLIT_BRAIN && !stable) {
-		r->d.strategy = unstable_split_brain(h);
-		if (r->d.strategy == DRBD_NO_SYNC &&
-		    h->c.flags & DRBD_UUID_FLAG_DISCARD_MY_DATA)
-			r->notices |= DRBD_HS_NOT_REVERTING;
-	}
+	if (r->d.strategy == DRBD_SPLIT_BRAIN && !stable)
+		unstable_split_brain(h, r);
 	if (is_split_brain(r->d.strategy) && !resolve_split_brain(h, r))
 		return;
 	apply_discard(h, r);
@@ -1131,7 +1145,7 @@ static void handshake_decide(const struct drbd_handshake *h,
 		r->reconnect = h->attach && h->role == DRBD_ROLE_SECONDARY;
 		r->d.strategy = DRBD_RETRY_CONNECT;
 	}
-	r->outdate = must_outdate_first(h, r->d.strategy);
+	r->outdate |= must_outdate_first(h, r->d.strategy);
 	if (r->outdate || would_lose_last_disk(h, &r->d) ||
 	    would_outdate_newer_data(h, r->d.strategy) ||
 	    primary_would_switch_data(h, r->d.strategy) ||
