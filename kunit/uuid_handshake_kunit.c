@@ -746,7 +746,7 @@ static void handshake_unstable_split_test(struct kunit *test)
 	}
 }
 
-/* A diverged Primary retries with an unstable peer; not for ever (bit 0), unless with quorum (bit 1). */
+/* A diverged Primary gives up on an unstable peer if overdue (bit 0) without quorum (bit 1). */
 static void handshake_split_limit_test(struct kunit *test)
 {
 	const struct hs_row row = { "", XA, .role = { PRI, SEC }, .peer_unstable = true };
