@@ -563,8 +563,8 @@ static void check_tracked(const struct io *w)
 		ids = uuids_of(n, w->vol);
 		if (drbd_uuid_equal(ids->current_uuid, n->vol[w->vol].restored_uuid) || n->vol[w->vol].losing_cache)
 			continue;
-		/* As after a crash, it keeps its UUID. A later generation has the write. */
-		if (w->flush_failed & ID(n) && drbd_uuid_equal(ids->current_uuid, uuid))
+		/* As after a crash, such a disk keeps its UUID, and can resync others to that. A later generation has the write. */
+		if (w->flush_failed && drbd_uuid_equal(ids->current_uuid, uuid))
 			continue;
 		if (drbd_uuid_equal(ids->current_uuid, uuid) || drbd_uuid_in_history(ids->history, uuid))
 			expect_on(n, w, false, "write not tracked", "in its generation");
@@ -800,7 +800,7 @@ void judge_cache_lost(struct node *n, int vol)
 	for_each_io(w) {
 		if (w->vol != vol || w->kind == IO_READ || w->flushed || !has(n, w) || first_missing(n, w, true) == NONE)
 			continue;
-		w->flush_failed |= ID(n);
+		w->flush_failed = true;
 		if (w->life == n->life && must_survive(w) && writer_gone(w))
 			w->dropped |= ID(n);
 	}

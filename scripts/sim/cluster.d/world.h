@@ -182,7 +182,7 @@ struct io {
 	u32 expected;			/* nodes that it was replicated to */
 	u32 failing;			/* those of @expected whose disk had a fault when it completed */
 	u32 dropped;			/* nodes that lost it with their cache */
-	u32 flush_failed;		/* nodes that lost it in a failed flush, before it had to be stable */
+	bool flush_failed;		/* a disk lost it in a failed flush, before it had to be stable */
 	u32 mirrors;			/* those of @expected that were good and connected when its writer crashed */
 	bool mirrors_yield;		/* one of them may be resynced from that node, or through a third one */
 	u32 ordered;			/* nodes on which it is known to be stable */
