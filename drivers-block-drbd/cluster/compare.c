@@ -386,8 +386,10 @@ static bool drbd_rivals_mirror(struct drbd_peer_device *pd)
 }
 
 /*
- * Have handshakes, even refused ones, shown us all other disks? For a detached
- * @pd, a proven UUID will do. Without one, it would count our vote by itself.
+ * Has each peer that is configured with a disk sent us a current UUID, if only
+ * in a handshake that failed? All but @pd must have had that disk attached. A
+ * detached @pd sends no UUID if it has forgotten its votes too, and two such
+ * nodes must not form a quorum; see &drbd_exposed_uuid.proven.
  */
 static bool drbd_other_disks_seen(struct drbd_peer_device *pd)
 {
