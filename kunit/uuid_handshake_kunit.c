@@ -760,6 +760,7 @@ static void handshake_split_limit_test(struct kunit *test)
 		h->sb.quorum = i & 2;
 		drbd_uuid_handshake(h, &r);
 		KUNIT_EXPECT_EQ_MSG(test, r.outcome, i == 1 ? DISC : RETRY, "case %u", i);
+		KUNIT_EXPECT_EQ_MSG(test, !!(r.notices & DRBD_HS_UNSTABLE_SPLIT), !i, "case %u", i);
 	}
 }
 

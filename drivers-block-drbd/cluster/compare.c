@@ -225,7 +225,9 @@ static void drbd_handshake_handle_notices(struct drbd_peer_device *pd,
 		drbd_err(pd, "a resync is needed, but both disks are Inconsistent\n");
 	if (notices & DRBD_HS_MAYBE_UNUSED &&
 	    !drbd_handshake_log_suppressed(pd->conn))
-		drbd_warn(pd, "one generation may be unused; waiting for all nodes to compare\n");
+		drbd_warn(pd, "%s\n", notices & DRBD_HS_UNSTABLE_SPLIT ?
+			  "split brain while a node follows another Primary; retrying" :
+			  "one generation may be unused; waiting for all nodes to compare");
 	if (notices & DRBD_HS_STALE_PEER &&
 	    !drbd_handshake_log_suppressed(pd->conn))
 		drbd_warn(pd, "an absent node has newer data; not making up a quorum\n");

@@ -705,8 +705,10 @@ static void unstable_split_brain(const struct drbd_handshake *h,
 		r->d.strategy = DRBD_SPLIT_BRAIN_DISCONNECT;
 	} else {
 		r->d.strategy = DRBD_RETRY_CONNECT;
+		/* DRBD_HS_MAYBE_UNUSED starts the clock for that limit. */
 		if (limited)
-			r->notices |= DRBD_HS_MAYBE_UNUSED;
+			r->notices |= DRBD_HS_UNSTABLE_SPLIT |
+				      DRBD_HS_MAYBE_UNUSED;
 	}
 }
 

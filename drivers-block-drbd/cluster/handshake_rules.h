@@ -19,6 +19,7 @@
 #define DRBD_HS_MAYBE_UNUSED		BIT(8)	/* a generation may be empty */
 #define DRBD_HS_STALE_PEER		BIT(9)	/* it must not gain quorum */
 #define DRBD_HS_PEER_IS_TARGET		BIT(10)	/* try its source first */
+#define DRBD_HS_UNSTABLE_SPLIT		BIT(11)	/* split brain, not final yet */
 
 /* Result of the demotion that an earlier pass of the handshake asked for */
 enum drbd_demotion {
