@@ -213,9 +213,7 @@ static bool drbd_peer_state_record(struct drbd_peer_device *pd,
 	pd->disk_failing = false;
 	if (state->disk > DRBD_D_FAILED)
 		pd->failed_uuid = 0;
-	/* Requests may wait for this P_STATE; see drbd_target_unaware(). */
-	pd->dev->io.valid = false;
-	drbd_req_kick_waiting(pd->dev);
+	drbd_io_state_invalidate(pd->dev);
 	rep->missed = drbd_uuid_comparison_missed(pd, rep->before);
 	rep->both_source = drbd_resync_both_are_source(rep->before,
 						       pd->resync.rx_done,

@@ -447,6 +447,7 @@ void drbd_uuids_reevaluate_state(struct drbd_peer_device *pd, bool exposed)
 	drbd_change_begin(&chg, &pd->dev->res->st, flags);
 	chg.cause = "peer-uuids";
 	tell = drbd_trust_peers_again(pd, exposed);
+	drbd_io_state_invalidate(pd->dev);
 	drbd_change_end(&chg);
 	drbd_send_uuids_to_nodes(pd->dev, tell);
 	drbd_resync_request_recheck(pd->dev);
@@ -712,6 +713,8 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 	}
 	if (todo & DRBD_RECV_DECLINE)
 		drbd_send_uuids(pd, 0);
+	scoped_guard(spinlock_irq, &st->lock)
+		drbd_io_state_invalidate(dev);
 	drbd_resync_request_recheck(dev);
 	return 0;
 }

@@ -253,6 +253,7 @@ const struct drbd_io_state *drbd_io_state(struct drbd_device *dev);
 bool drbd_req_suspended(struct drbd_device *dev);
 enum drbd_disk drbd_req_disk(struct drbd_device *dev);
 void drbd_req_kick_waiting(struct drbd_device *dev);
+void drbd_io_state_invalidate(struct drbd_device *dev);
 void drbd_req_dec_in_flight(struct drbd_req *req);
 void drbd_req_end_master(struct drbd_req *req, blk_status_t status);
 void drbd_req_collect_local(struct drbd_req *req);

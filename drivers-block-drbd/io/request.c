@@ -237,6 +237,16 @@ void drbd_req_kick_waiting(struct drbd_device *dev)
 		drbd_submit_kick(dev);
 }
 
+/*
+ * A peer has sent its state or UUIDs. Requests may wait for them although they
+ * cause no state change; see drbd_target_unaware().
+ */
+void drbd_io_state_invalidate(struct drbd_device *dev)
+{
+	dev->io.valid = false;
+	drbd_req_kick_waiting(dev);
+}
+
 void drbd_req_dec_in_flight(struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
