@@ -36,6 +36,13 @@ static void read_candidate_test(struct kunit *test)
 	peers.c = 0;
 	KUNIT_EXPECT_EQ(test, drbd_read_candidate(&peers, &left), 2);
 	KUNIT_EXPECT_EQ(test, drbd_read_candidate(&peers, &left), 2);
+	/* a peer of an older generation only serves if there is no other */
+	peers.source = 0;
+	peers.older = BIT_ULL(2);
+	KUNIT_EXPECT_EQ(test, drbd_read_candidate(&peers, &left), 1);
+	KUNIT_EXPECT_EQ(test, drbd_read_candidate(&peers, &left), 1);
+	peers.a = BIT_ULL(2);
+	KUNIT_EXPECT_EQ(test, drbd_read_candidate(&peers, &left), 2);
 }
 
 static void read_stripe_test(struct kunit *test)

@@ -77,6 +77,9 @@ enum drbd_write_send_mode drbd_route_write(const struct drbd_pd_vals *pd)
  * strongest protocol are preferred and share the load. Among those, the source
  * of a resync comes first: the others may differ from it in the unfinished
  * writes of a lost Primary, and the local disk is going to have its data.
+ *
+ * A diskless Secondary avoids a peer that is a generation behind another one.
+ * That peer stays UpToDate until it notices that it has lost the Primary.
  */
 
 /* log2 of the smallest stripe, in sectors */
@@ -93,6 +96,8 @@ int drbd_read_candidate(const struct drbd_read_peers *peers, u64 *left)
 
 	if (mask & peers->source)
 		mask &= peers->source;
+	if (mask & ~peers->older)
+		mask &= ~peers->older;
 	if (mask & *left)
 		mask &= *left;
 	if (!mask)

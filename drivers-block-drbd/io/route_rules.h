@@ -51,6 +51,7 @@ struct drbd_read_peers {
 	u64 b;
 	u64 a;
 	u64 source;	/* those that resync the local disk, or are about to */
+	u64 older;	/* those whose generation another peer has left */
 };
 
 int drbd_read_candidate(const struct drbd_read_peers *peers, u64 *left);

@@ -844,9 +844,8 @@ static int drbd_read_pick_peer(struct drbd_req *req, bool local)
 			drbd_states_pd(&dev->res->st, i, dev->volume);
 
 		if (!conn->out.up || !sp || sp->old.disk != DRBD_D_UP_TO_DATE ||
-		    !conn->conf.allow_remote_read)
-			continue;
-		if (local && drbd_peer_may_differ(req, i))
+		    !conn->conf.allow_remote_read ||
+		    (local && drbd_peer_may_differ(req, i)))
 			continue;
 		if (conn->conf.wire_protocol == DRBD_PROTOCOL_A)
 			peers.a |= drbd_node_mask(i);
@@ -857,6 +856,8 @@ static int drbd_read_pick_peer(struct drbd_req *req, bool local)
 		if (sp->old.repl == DRBD_R_SYNC_TARGET ||
 		    sp->old.repl == DRBD_R_WF_BITMAP_T)
 			peers.source |= drbd_node_mask(i);
+		if (sp->newer_peers)
+			peers.older |= drbd_node_mask(i);
 	}
 	peer = drbd_read_candidate(&peers, &left);
 	if (peer == DRBD_NO_NODE)
