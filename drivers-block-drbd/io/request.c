@@ -114,8 +114,8 @@ static bool drbd_target_unaware(struct drbd_device *dev, int node,
  * Has our disk left this UpToDate peer behind? The peer stays UpToDate until it
  * notices that it has lost the Primary, but it may lack completed writes.
  */
-static bool drbd_peer_overtaken(struct drbd_device *dev, int node,
-				const struct drbd_pd_vals *peer)
+static bool drbd_peer_is_left_behind(struct drbd_device *dev, int node,
+				     const struct drbd_pd_vals *peer)
 {
 	struct drbd_peer_device *pd = drbd_device_peer(dev, node);
 
@@ -186,7 +186,7 @@ static void drbd_io_state_update(struct drbd_device *dev)
 		/* Reads go to the peers once the Primary is lost. */
 		if (s->old.role == DRBD_ROLE_SECONDARY &&
 		    io->disk == DRBD_D_CONSISTENT &&
-		    drbd_peer_overtaken(dev, s->conn[c].node_id, pd))
+		    drbd_peer_is_left_behind(dev, s->conn[c].node_id, pd))
 			io->unstable = true;
 	}
 	if (io->unaware) {
