@@ -219,6 +219,45 @@ static void flags_detached_voter_test(struct kunit *test)
 	expect_flag(test, &state, flag, CLEAR);
 }
 
+static void flags_fenced_test(struct kunit *test)
+{
+	struct drbd_state_conn conn[2] = {};
+	struct drbd_state_pd pd[2] = {};
+	struct drbd_state_dev dev = { .new.disk = DRBD_D_OUTDATED, .outdated = true };
+	struct drbd_state_vector s = { .nconn = 2, .ndev = 1, .conn = conn, .dev = &dev, .pd = pd };
+	u32 flag = DRBD_MDF_FENCED;
+
+	KUNIT_EXPECT_FALSE(test, drbd_md_device_flags(&s, 0) & flag);
+	conn[0].fencing = DRBD_FENCING_RESOURCE_AND_STONITH;
+	KUNIT_EXPECT_TRUE(test, drbd_md_device_flags(&s, 0) & flag);
+	s.nconn = 1;
+	KUNIT_EXPECT_FALSE(test, drbd_md_device_flags(&s, 0) & flag);
+
+	s.nconn = 0;
+	dev.md_flags = flag;
+	KUNIT_EXPECT_TRUE(test, drbd_md_device_flags(&s, 0) & flag);
+	dev.new.disk = DRBD_D_CONSISTENT;
+	KUNIT_EXPECT_FALSE(test, drbd_md_device_flags(&s, 0) & flag);
+	dev.new.disk = DRBD_D_OUTDATED;
+	dev.outdated = false;
+	KUNIT_EXPECT_FALSE(test, drbd_md_device_flags(&s, 0) & flag);
+}
+
+static void flags_still_fenced_test(struct kunit *test)
+{
+	struct drbd_state_conn conn[2] = { { .old.cstate = DRBD_C_CONNECTED } };
+	struct drbd_state_vector s = { .conn = conn };
+	u32 flag = DRBD_MDF_FENCED;
+
+	KUNIT_EXPECT_TRUE(test, drbd_md_still_fenced(&s, flag));
+	s.nconn = 1;
+	KUNIT_EXPECT_FALSE(test, drbd_md_still_fenced(&s, flag));
+	s.nconn = 2;
+	KUNIT_EXPECT_TRUE(test, drbd_md_still_fenced(&s, flag));
+	KUNIT_EXPECT_FALSE(test, drbd_md_still_fenced(&s, DRBD_MDF_CONSISTENT));
+	KUNIT_EXPECT_FALSE(test, drbd_md_still_fenced(&s, flag | DRBD_MDF_WAS_UP_TO_DATE));
+}
+
 static void flags_resync_origin_test(struct kunit *test)
 {
 	u32 origin = DRBD_MDF_REMOTE_COPY | DRBD_MDF_OVERWRITTEN;
@@ -282,7 +321,7 @@ static void flags_quorum_test(struct kunit *test)
 	expect_flag(test, &state, DRBD_MDF_PRIMARY_LOST_QUORUM, SET);
 	/* flags that are managed elsewhere or by user space */
 	expect_flag(test, &state, DRBD_MDF_AL_DISABLED, KEEP);
-	expect_flag(test, &state, 0xfffff82c, KEEP);
+	expect_flag(test, &state, 0xdffff82c, KEEP);
 	expect_flag(test, &state, DRBD_MDF_AL_CLEAN, CLEAR);
 	state.disk = DRBD_D_NEGOTIATING;
 	expect_flag(test, &state, ~0, KEEP);
@@ -484,6 +523,8 @@ static struct kunit_case flags_cases[] = {
 	KUNIT_CASE(flags_detach_without_log_test),
 	KUNIT_CASE(flags_outdated_mirror_test),
 	KUNIT_CASE(flags_detached_voter_test),
+	KUNIT_CASE(flags_fenced_test),
+	KUNIT_CASE(flags_still_fenced_test),
 	KUNIT_CASE(flags_resync_origin_test),
 	KUNIT_CASE(flags_two_primaries_test),
 	KUNIT_CASE(flags_quorum_test),

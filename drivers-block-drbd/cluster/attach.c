@@ -490,6 +490,8 @@ static void drbd_attach_install_backing(struct drbd_attach_ctx *a)
 	dev->md_uuid = dev->sb.current_uuid;
 	sd->md_flags = dev->sb.flags;
 	sd->md_v08 = dev->sb.v08;
+	if (!dev->was_attached && drbd_md_still_fenced(&st->s, dev->sb.flags))
+		dev->outdated = true;
 	for (i = 0; i < DRBD_NODES; i++)
 		sd->slot_flags[i] = dev->uuids.slots[i].flags;
 	sd->restore_quorum =

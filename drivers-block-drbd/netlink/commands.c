@@ -844,6 +844,7 @@ static int drbd_outdate_change(struct drbd_cmd *cmd)
 	if (rv < DRBD_SS_SUCCESS && rv != DRBD_SS_LOWER_THAN_OUTDATED &&
 	    !was_outdated)
 		WRITE_ONCE(dev->outdated, false);
+	drbd_states_recalc(&res->st, "outdate"); /* for DRBD_MDF_FENCED */
 	return rv;
 }
 

@@ -25,6 +25,22 @@ enum drbd_disk drbd_md_initial_disk(u32 flags, bool may_be_up_to_date)
 	return may_be_up_to_date ? DRBD_D_UP_TO_DATE : DRBD_D_CONSISTENT;
 }
 
+/*
+ * Does a disk that attaches with @flags bring an outdate command along? Not if
+ * all peers are connected, which ends it; see drbd_state_fencer_returns(). Nor
+ * if it has been raised since, by a driver that does not clear the flag.
+ */
+bool drbd_md_still_fenced(const struct drbd_state_vector *s, u32 flags)
+{
+	bool absent = !s->nconn;
+	unsigned int c;
+
+	for (c = 0; c < s->nconn; c++)
+		absent |= s->conn[c].old.cstate != DRBD_C_CONNECTED;
+	return absent && flags & DRBD_MDF_FENCED &&
+	       !(flags & DRBD_MDF_WAS_UP_TO_DATE);
+}
+
 static u32 md_assign_flag(u32 flags, u32 flag, bool on)
 {
 	return on ? flags | flag : flags & ~flag;
@@ -165,6 +181,21 @@ static bool md_is_detached_voter(const struct drbd_state_vector *s,
 }
 
 /*
+ * It takes a second peer to undo fencing; see keep_disk_fenced(). The flag
+ * outlasts the connections, which "down" deletes before it detaches.
+ */
+static bool md_is_fenced(const struct drbd_state_vector *s, unsigned int d)
+{
+	const struct drbd_state_dev *dev = &s->dev[d];
+	bool fenced = dev->md_flags & DRBD_MDF_FENCED;
+	unsigned int c;
+
+	for (c = 0; c < s->nconn; c++)
+		fenced |= s->nconn > 1 && drbd_state_relies_on_fencing(s, c);
+	return fenced && dev->outdated && dev->new.disk <= DRBD_D_OUTDATED;
+}
+
+/*
  * The flags of device @d in the new state. They do not change without a disk or
  * while Negotiating. DRBD_MDF_AL_DISABLED is left as it is.
  */
@@ -191,6 +222,7 @@ u32 drbd_md_device_flags(const struct drbd_state_vector *s, unsigned int d)
 		flags |= DRBD_MDF_OVERWRITTEN_PRIMARY;
 	flags = md_assign_flag(flags, DRBD_MDF_DETACHED_VOTER,
 			       md_is_detached_voter(s, d));
+	flags = md_assign_flag(flags, DRBD_MDF_FENCED, md_is_fenced(s, d));
 	flags = md_assign_flag(flags, DRBD_MDF_PRIMARY_LOST_QUORUM,
 			       dev->primary_lost_quorum);
 	return md_assign_flag(flags, DRBD_MDF_HAVE_QUORUM, dev->have_quorum);

@@ -49,6 +49,8 @@
  * the metadata knows nothing of.
  */
 #define DRBD_MDF_DETACHED_VOTER		BIT(28)
+/* The outdate command is in force, and a lost Primary may rely on that. */
+#define DRBD_MDF_FENCED			BIT(29)
 
 /* Device flags of version 8 that are peer flags in version 9 */
 #define DRBD_MDF_V08_CONNECTED_IND	BIT(2)
@@ -89,6 +91,7 @@
 #define DRBD_MDF_PEER_COMPLETE		DRBD_MDF_HAVE_BITMAP
 
 enum drbd_disk drbd_md_initial_disk(u32 flags, bool may_be_up_to_date);
+bool drbd_md_still_fenced(const struct drbd_state_vector *s, u32 flags);
 u32 drbd_md_device_flags(const struct drbd_state_vector *s, unsigned int d);
 u32 drbd_md_peer_flags(const struct drbd_state_vector *s, unsigned int d,
 		       unsigned int c);
