@@ -322,6 +322,7 @@ void drbd_reconcile_note_gap(struct drbd_connection *writer, int node,
 			     u64 dagtag);
 void drbd_reconcile_peer_lost(struct drbd_connection *conn);
 void drbd_reconcile_peer_deleted(struct drbd_connection *lost);
+bool drbd_survivor_waits(struct drbd_peer_device *pd);
 void drbd_reconcile_delay_promotion(struct drbd_connection *conn);
 void drbd_reconcile_wait_recheck(struct drbd_resource *res);
 int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag);

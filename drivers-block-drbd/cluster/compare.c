@@ -483,6 +483,8 @@ bool drbd_compare_waits(struct drbd_peer_device *pd, enum drbd_disk disk)
 		event = "attach or detach to end";
 	else if (drbd_vote_is_uninformed(pd))
 		event = "other disks, as this node has restarted while detached";
+	else if (drbd_survivor_waits(pd))
+		event = "decision whether this disk is UpToDate";
 	else
 		return false;
 	if (!drbd_handshake_log_suppressed(pd->conn))

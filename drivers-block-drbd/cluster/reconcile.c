@@ -195,6 +195,49 @@ void drbd_reconcile_peer_lost(struct drbd_connection *conn)
 	spin_unlock_irq(&res->st.lock);
 }
 
+/* Would our lost Primary, back from a crash, be the source by disk states? */
+static bool drbd_crashed_primary_wins(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	int c = drbd_states_conn(st, pd->conn->node_id);
+
+	return c >= 0 && st->s.conn[c].old.was_primary &&
+	       pd->hs.d.rule == DRBD_RULE_LOST_QUORUM &&
+	       pd->told_disk == DRBD_D_CONSISTENT &&
+	       pd->state.disk == DRBD_D_UP_TO_DATE &&
+	       pd->state.role == DRBD_ROLE_SECONDARY &&
+	       pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY &&
+	       pd->uuids.flags & DRBD_UUID_FLAG_STABLE;
+}
+
+/*
+ * A crashed Primary may have lost completed writes with its cache. It attaches
+ * as UpToDate, while we are Consistent until the empty transaction has ended,
+ * which a slow third node can delay. Returns true if the connect has to wait
+ * for that. A P_PEER_DAGTAG may never come once the Primary is back, so stop
+ * waiting for those, as the connect would; see stage_reconciliation().
+ */
+bool drbd_survivor_waits(struct drbd_peer_device *pd)
+{
+	struct drbd_resource *res = pd->dev->res;
+	struct drbd_state_vector *s = &res->st.s;
+	bool released = false;
+	unsigned int i;
+
+	lockdep_assert_held(&res->st.lock);
+
+	if (!drbd_crashed_primary_wins(pd))
+		return false;
+	for (i = 0; i < s->ndev * s->nconn; i++) {
+		released |= s->pd[i].old.reconcile_owed;
+		s->pd[i].old.reconcile_owed = false;
+	}
+	if (released)
+		drbd_reconcile_check_done(res);
+	return res->cluster.empty_due || res->cluster.empty_running ||
+	       drbd_req_disk(pd->dev) == DRBD_D_UP_TO_DATE;
+}
+
 /* Returns false if the volume is not connected. */
 static bool drbd_reconcile_compare_volume(struct drbd_peer_device *pd,
 					  struct drbd_handshake *h,
