@@ -569,6 +569,19 @@ static int drbd_source_to_resume(struct drbd_device *dev,
 }
 
 /*
+ * Does an outdate command rule out a resync from @peer within one generation?
+ * Fencing ends at a Primary. If that one is lost before the resync has ended,
+ * keep_disk_fenced() applies again.
+ */
+static bool drbd_stays_outdated(struct drbd_device *dev,
+				const struct drbd_uuid_peer *peer)
+{
+	return dev->outdated && drbd_req_disk(dev) == DRBD_D_OUTDATED &&
+	       !(drbd_req_state(dev)->md_flags & DRBD_MDF_FENCED &&
+		 peer->role == DRBD_ROLE_PRIMARY);
+}
+
+/*
  * Pick the peer to ask, if any. @remind is set if we already wait for its
  * bitmap: connected nodes compare at different times, so it may know of no
  * resync.
@@ -621,7 +634,7 @@ drbd_resync_request_pick_source(struct drbd_device *dev, bool *remind)
 	 */
 	served = env.role == DRBD_ROLE_PRIMARY && env.disk <= DRBD_D_OUTDATED;
 	if (((sp->old.reconcile_owed && !served) ||
-	     (dev->outdated && env.disk == DRBD_D_OUTDATED)) &&
+	     drbd_stays_outdated(dev, &env.peer[node])) &&
 	    !drbd_uuid_is_behind(&dev->uuids,
 				 env.peer[node].uuids->current_uuid))
 		return NULL;
