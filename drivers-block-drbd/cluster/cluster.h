@@ -356,6 +356,7 @@ int drbd_force_new_current_uuid(struct drbd_cmd *cmd,
 /* recover.c */
 void drbd_resync_request_schedule(struct drbd_device *dev);
 void drbd_resync_request_recheck(struct drbd_device *dev);
+void drbd_peer_forgotten(struct drbd_resource *res);
 void drbd_resync_request_work(struct work_struct *work);
 bool drbd_disk_is_newest(struct drbd_device *dev);
 void drbd_exposed_go_back(struct drbd_device *dev, u64 uuid);

@@ -719,6 +719,27 @@ void drbd_resync_request_recheck(struct drbd_device *dev)
 	spin_unlock_irq(&dev->res->st.lock);
 }
 
+/*
+ * With one node less, there may be quorum, and all peers may be connected,
+ * which ends an outdate command. A peer that is merely deleted may still be a
+ * Primary that relies on it.
+ */
+void drbd_peer_forgotten(struct drbd_resource *res)
+{
+	struct drbd_device *dev;
+	unsigned long volume;
+
+	spin_lock_irq(&res->st.lock);
+	if (drbd_state_fencer_returns(&res->st.s)) {
+		xa_for_each(&res->devices, volume, dev) {
+			dev->outdated = false;
+			drbd_resync_request_schedule(dev);
+		}
+	}
+	spin_unlock_irq(&res->st.lock);
+	drbd_states_recalc(&res->st, "forget-peer");
+}
+
 static struct drbd_peer_device *
 drbd_resync_request_get_source(struct drbd_device *dev, bool *remind)
 {
