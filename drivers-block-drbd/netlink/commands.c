@@ -1151,9 +1151,9 @@ static int drbd_adm_forget_peer(struct drbd_cmd *cmd, u32 peer_node_id)
 		return DRBD_ERR_NET_CONFIGURED;
 	drbd_for_each_device(res, dev)
 		err = err ?: drbd_volume_forget_peer(dev, peer_node_id, 0);
-	drbd_peer_forgotten(res);
 	if (err == -EINVAL)
 		return DRBD_ERR_INVALID_PEER_NODE_ID;
+	drbd_peer_forgotten(res);
 	return err ? DRBD_ERR_IO_MD_DISK : DRBD_NO_ERROR;
 }
 
