@@ -215,7 +215,8 @@ static bool drbd_crashed_primary_wins(struct drbd_peer_device *pd)
  * as UpToDate, while we are Consistent until the empty transaction has ended,
  * which a slow third node can delay. Returns true if the connect has to wait
  * for that. A P_PEER_DAGTAG may never come once the Primary is back, so stop
- * waiting for those, as the connect would; see stage_reconciliation().
+ * waiting for those, as the connect would; see stage_reconciliation(). Nor wait
+ * for a resync from us to start: a helper or the target's disk may hang.
  */
 bool drbd_survivor_waits(struct drbd_peer_device *pd)
 {
@@ -229,8 +230,14 @@ bool drbd_survivor_waits(struct drbd_peer_device *pd)
 	if (!drbd_crashed_primary_wins(pd))
 		return false;
 	for (i = 0; i < s->ndev * s->nconn; i++) {
-		released |= s->pd[i].old.reconcile_owed;
-		s->pd[i].old.reconcile_owed = false;
+		struct drbd_pd_vals *old = &s->pd[i].old;
+
+		released |= old->reconcile_owed;
+		old->reconcile_owed = false;
+		if (old->repl == DRBD_R_WF_BITMAP_S) {
+			released |= old->reconcile_running;
+			old->reconcile_running = false;
+		}
 	}
 	if (released)
 		drbd_reconcile_check_done(res);
