@@ -24,10 +24,12 @@ import time
 
 trace = importlib.import_module("drbd-trace")
 DATA_REPLY, DATA_REQUEST, PING, PING_ACK, NEG_DREPLY, COMMIT, INITIAL_DATA = 0x01, 0x08, 0x13, 0x14, 0x1a, 0x47, 0xfff2
+DATA, BARRIER, BARRIER_ACK, TRIM, ZEROES = 0x00, 0x03, 0x1c, 0x31, 0x36
 H100 = struct.Struct(">IhHII")
 MAGIC = 0x8620ec20
 MARK = b"the mark"      # the block ID of the read request that follows a burst
 FORGED = b"ours"        # how the block IDs in a burst begin; the other node must not get the answers
+ONES = b"\xff" * 4      # also the CRC32C of itself followed by any number of zeros
 EDGES = (0, 1, 31, 32, 511, 512, 4096, 1 << 20, 128 << 20, (1 << 31) - 1, 1 << 31, (1 << 32) - 1)
 TWOPC = trace.parse_layout("tid:tid flags:u32 pad:pad2 initiator_node_id:u8 target_node_id:u8 nodes_to_reach:mask "
                            "primary_nodes:mask state_mask:u32 state:state")
@@ -35,6 +37,13 @@ SECTORS = 7000          # a little less than the volume has
 # Unless the node waits for them, these end the connection. They mostly get mutated on their way.
 FATAL = r"REPLY|(?<!PEER)(?<!REQUESTS)_ACK|RESULT|CANCEL|IS_IN_SYNC|DEALLOCATED|CONFIRM|PROTOCOL|AUTH"
 RARE = 0.01
+# These are preferred while they have less than SHARE of all packets. A run goes on until the first two have FLOOR.
+WANTED = ("P_DATA", "P_TRIM", "P_STATE", "P_SIZES")
+SHARE, FLOOR = 0.06, 0.03
+WRITES = {DATA: 0, TRIM: 0x40, ZEROES: 0x400}       # with the dp_flags that each must have
+# (shift, width, values). Each part counts as a field, since some end the connection and others do not.
+STATE = {"role": (0, 2, (1, 2)), "peer": (2, 2, range(3)), "conn": (4, 5, range(10, 24)), "disk": (9, 4, range(10)),
+         "pdsk": (13, 4, range(10)), "bits": (17, 7, range(128))}
 PROTOCOL = 124
 RELAY = 7100
 PATIENCE = 300
@@ -47,7 +56,7 @@ COMMANDS = (*["dd if=/dev/urandom of=/dev/drbd{n} oflag=direct conv=fsync bs={ki
             "drbdsetup primary r{n} --force", "drbdsetup secondary r{n}", "drbdsetup invalidate {n}",
             "drbdsetup invalidate-remote r{n} {p} 0", "drbdsetup verify r{n} {p} 0", "drbdsetup resize {n}",
             "drbdsetup pause-sync r{n} {p} 0; drbdsetup resume-sync r{n} {p} 0", "drbdsetup new-current-uuid {n}",
-            "drbdsetup detach {n}; drbdsetup attach {n} {disk} {disk} internal",
+            "drbdsetup detach {n}; drbdmeta {n} v09 {disk} internal apply-al; drbdsetup attach {n} {disk} {disk} internal",
             "drbdsetup disconnect r{n} {p}; drbdsetup connect r{n} {p}", "drbdsetup net-options r{n} {p} --protocol=B")
 OPTIONS = ("--protocol=A", "--protocol=A --on-congestion=pull-ahead --congestion-fill=64k", "--protocol=B",
            "--protocol=C", "--protocol=C --csums-alg=crc32c", "--protocol=C --allow-two-primaries",
@@ -98,7 +107,8 @@ def fields(known):
     layout = known.layout if known.layout != "*" else TWOPC if known.stream == "D" else trace.parse_layout(trace.TWOPC_REPLY)
     widths = [struct.calcsize(form) for _, form, _ in layout]
     found = zip(layout, itertools.accumulate(widths, initial=H100.size), widths)
-    return [(name, kind, offset, min(width, 8)) for (name, _, kind), offset, width in found if kind != "pad"]
+    return [(part, kind, offset, min(width, 8)) for (name, _, kind), offset, width in found if kind != "pad"
+            for part in (STATE if known.name == "P_STATE" else [name])]
 
 
 FIELDS = {known.num: fields(known) or [("tail", "int", H100.size, 8)] for known in trace.PACKETS.values()
@@ -117,14 +127,20 @@ def plausible_value(rng, old, name, kind):
         return rng.randrange(0, SECTORS, rng.choice((1, 8, 8)))
     if name in ("blksize", "size"):
         return rng.choice((512, 4096, 4096)) * rng.randrange(1, 17)
+    if name in ("d_size", "u_size", "c_size"):      # the current size must not exceed the other two
+        return rng.choice((0, rng.randrange(SECTORS, 8192) if name == "c_size" else rng.randrange(8192, 1 << 20)))
+    if name == "max_bio_size":
+        return 4096 * rng.randrange(1, 512)
     if name.endswith("node_id") or kind == "mask":
         return rng.randrange(rng.choice((3, 8, 32)))
+    if kind == "seq":
+        return -rng.randrange(1 << 16)      # with two Primaries, a write from the future waits in vain
     if kind == "id":
         return int.from_bytes(FORGED + rng.randbytes(4), "big")
     if name in ("enable", "result"):
         return rng.randrange(2)
     if kind == "state":
-        shift, width, values = rng.choice(((0, 2, (1, 2)), (4, 5, range(10, 24)), (9, 4, range(10)), (17, 7, range(128))))
+        shift, width, values = STATE.get(name) or rng.choice(list(STATE.values()))
         return old & ~((1 << width) - 1 << shift) | rng.choice(values) << shift
     if kind in ("dp_flags", "uuid_flags"):
         return old ^ rng.choice((2, 4, 16, 32, 128, 256))
@@ -146,6 +162,7 @@ class Relay:
     def __init__(self, rng):
         self.rng = rng
         self.seen = {}          # (receiver, number): the last such packet
+        self.epochs = {}        # (sender, barrier number): how many writes the node itself has sent
         self.socks = {}         # socket: (the node at its other end, stream)
         self.locks = collections.defaultdict(threading.Lock)
         self.connected, self.answered = threading.Event(), threading.Event()
@@ -173,11 +190,23 @@ class Relay:
         with self.locks[self.socks.get(sock)], contextlib.suppress(OSError):
             sock.sendall(data)
 
+    def without_our_writes(self, source, receiver):
+        """Like packets(), but P_BARRIER_ACK only tells of the epochs and writes that its receiver knows."""
+        writes = 0
+        for number, data in packets(source):
+            writes += number in WRITES
+            if number == BARRIER:
+                self.epochs[1 - receiver, data[16:20]], writes = writes, 0
+            if number != BARRIER_ACK:
+                yield number, data
+            elif size := self.epochs.pop((receiver, data[16:20]), 0):
+                yield number, data[:20] + size.to_bytes(4, "big")
+
     def forward(self, source, sink, receiver):
         """Pass on what a node sends. Pings end here, so that a P_PING_ACK is always the answer to burst()."""
         with contextlib.suppress(OSError):
             sink.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-            for number, data in packets(source):
+            for number, data in self.without_our_writes(source, receiver):
                 if number == PING:
                     self.send(source, packet(PING_ACK))
                 elif number == PING_ACK or (number in (DATA_REPLY, NEG_DREPLY) and data[24:32] == MARK):
@@ -227,22 +256,33 @@ class Fuzzer:
         self.size, self.weight = collections.defaultdict(lambda: 8), collections.defaultdict(lambda: 1.0)
         self.weight.update({known: RARE for known in trace.PACKETS.values() if re.search(FATAL, known.name)})
         self.read, self.connections, self.writers = collections.Counter(), 0, 0
+        self.digest = b""
         self.memory, self.most_mib = available_mib(), 0
 
     def forged(self, known):
-        """A packet of a type that the node has not been sent."""
-        data = packet(known.num, bytes(known.size), 0 if known.volume == "v" else -1)
+        """A write, or a packet of a type that the node has not been sent."""
+        body = struct.pack(">20xI", WRITES[known.num]) if known.num in WRITES else b""
+        if known.num == DATA:
+            body += self.digest + ONES.ljust(self.rng.choice((512, 1536, 4096, 4096, 8704)), b"\0")
+        data = packet(known.num, body.ljust(known.size, b"\0"), 0 if known.volume == "v" else -1)
         for field in FIELDS[known.num]:
             data = mutated(data, field, lambda old, field=field: plausible_value(self.rng, old, *field[:2]))
         return data
 
+    def below(self, share, names):
+        """Those of the types that have no more than this share of what was read."""
+        return [name for name in names if self.read[name] <= share * self.read.total()]
+
     def draw(self):
         """Returns the receiver, the type, the packet, and the field to mutate."""
+        behind = [number for number in FIELDS if trace.PACKETS[number].name in self.below(SHARE, WANTED)]
         while True:
-            node, known = self.rng.randrange(2), trace.PACKETS[self.rng.choice(list(FIELDS))]
+            node, known = self.rng.randrange(2), trace.PACKETS[self.rng.choice(list(FIELDS) + 8 * behind)]
             field, data = self.rng.choice(FIELDS[known.num]), self.relay.seen.get((node, known.num))
-            weight = self.weight[known] * self.weight[known, field] / (1 + self.read[known.name] / 30_000)
-            if (data or (known.size and not known.variable)) and self.rng.random() < weight:
+            weight = 1 if known.num in behind else self.weight[known] / (1 + self.read[known.name] / 30_000)
+            if known.num in WRITES:
+                data = self.forged(known)       # a copy may be from a round with other options
+            if (data or (known.size and not known.variable)) and self.rng.random() < weight * self.weight[known, field]:
                 return node, known, data or self.forged(known), field
 
     def burst(self):
@@ -253,7 +293,7 @@ class Fuzzer:
             data = data[:24] + FORGED + data[28:]
         survived = self.relay.burst(node, known.stream, b"".join(
             mutated(data, field, lambda old: plausible_value(self.rng, old, *field[:2])) for _ in range(size)))
-        self.size[known, field] = min(size * 4, 512) if survived else 1
+        self.size[known, field] = min(size * 4, 128 if known.num in WRITES else 512) if survived else 1
         for key in known, (known, field):
             self.weight[key] = min(self.weight[key] * 2, 1) if survived else max(self.weight[key] / 8, RARE)
         if survived:
@@ -273,6 +313,7 @@ class Fuzzer:
     def set_up(self):
         """Three nodes with equal disks; one of them may have none."""
         options, diskless = self.rng.choice(OPTIONS), self.rng.randrange(6)
+        self.digest = ONES if "integrity" in options else b""
         script = ["set -e"]
         for n, disk in enumerate(DISKS):
             meta = f"drbdmeta --force {n} v09 {disk} internal"
@@ -325,7 +366,7 @@ def main(seed, count):
     """See the top of the file."""
     fuzzer, begin = Fuzzer(seed), time.monotonic()
     # Many packets of a few harmless types would show little.
-    while fuzzer.read.total() < int(count) or len(fuzzer.read) < 30:
+    while fuzzer.read.total() < int(count) or len(fuzzer.read) < 30 or fuzzer.below(FLOOR, WANTED[:2]):
         fuzzer.round()
         print(f"{time.monotonic() - begin:.0f} s: {fuzzer.read.total()} packets, {fuzzer.connections} connections",
               file=sys.stderr, flush=True)
