@@ -1057,7 +1057,11 @@ static void note_use(const struct io *io)
 	/* A reader that has opened the device read-only counts too, if the node has been Primary since its request. */
 	if (io->read_only && !(n->view.primary && io->tenure == io->life->tenure)) {
 		/* A read that was submitted just before the promotion may have been admitted after it. */
-		forked[io->vol] |= n->view.primary && !guarded() && stale(n, io->vol);
+		if (n->view.primary && !guarded()) {
+			forked[io->vol] |= stale(n, io->vol);
+			io->life->used[io->vol] = true;
+			track_who_is_behind(io->vol);
+		}
 		return;
 	}
 	forked[io->vol] |= used_in_minority[io->vol] && stale(n, io->vol);
